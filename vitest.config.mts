@@ -5,7 +5,7 @@ import { defineConfig } from 'vitest/config';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { kubernetesRelease, newestRelease } from './test/cluster/programs.mjs';
 import { cacheDir } from './test/programs/etcd/binaries.mjs';
-import { v8Flags } from './test/support/v8Flags.mjs';
+import { v8Flags } from './test/support/runner/v8Flags.mjs';
 
 type Options = TestProjectInlineConfiguration['test'];
 
@@ -27,7 +27,7 @@ const project = (name: string, include: string[], seconds: number, options?: Opt
     testTimeout: seconds * 1000,
     hookTimeout: seconds * 1000,
     // The default of one second is too short on a busy machine.
-    expect: { poll: { timeout: 50_000 } },
+    expect: { poll: { timeout: 50_000, interval: 20 } },
     ...options,
   },
 });
@@ -54,7 +54,7 @@ const leftOut = isQuick ? [slow] : [];
 const sweeps = 'test/fault/sweep/*.test.ts';
 
 /** These have a small input in `npm test`, and a large one in the `large` stage of `--all`. */
-const sized = [...unitTestsWith('support/testSize'), 'test/vectors/embedded.test.ts'];
+const sized = [...unitTestsWith('#test/testSize'), 'test/vectors/embedded.test.ts'];
 const large = isQuick ? [slow] : [slow, ...sized];
 const largeMocking = mocking.filter(
   (file) => file.endsWith('.slow.test.ts') || large.includes(file),
@@ -63,8 +63,8 @@ const largeMocking = mocking.filter(
 /** A mocked module stays mocked as long as its process lives. */
 const isolated: Options = { isolate: true };
 
-const build = 'test/support/build.mjs';
-const sharedEtcd = 'test/support/sharedEtcd.ts';
+const build = 'test/support/runner/build.mjs';
+const sharedEtcd = 'test/support/etcd/sharedEtcd.ts';
 
 /** Tests that run the programs in `dist/` as processes. */
 const programs: Options = { globalSetup: build };

@@ -119,6 +119,7 @@ function spellingError(path, target, specifier) {
 }
 
 function importError(path, specifier) {
+  if (specifier.startsWith('#test/')) return `Only tests may import ${specifier}.`;
   const target = targetOf(path, specifier);
   if (target === undefined) return packageError(path, specifier);
   return layerError(path, target) ?? spellingError(path, target, specifier);

@@ -9,8 +9,13 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ensureInstalled, root } from '../scripts/setup.mjs';
 import { BREADTH, BY_NAME, EACH_COMMIT, vsix } from './stages.mjs';
-import { closingLine, failureLines, secondTries, unexpectedSkips } from './support/reports.mjs';
-import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
+import {
+  closingLine,
+  failureLines,
+  secondTries,
+  unexpectedSkips,
+} from './support/runner/reports.mjs';
+import { startStopwatch, timeLine, totalLine } from './support/runner/stopwatch.mjs';
 
 const USAGE = `npm run check -- [STAGE…] [--all] [--shard=I/N]
 
@@ -27,7 +32,7 @@ const stages = [...eachRelease, ...BY_NAME];
 async function startEtcds() {
   // Not a static import: the packages may have been installed only just now.
   const { runnerImport } = await import('vite');
-  const { module } = await runnerImport(join(root, 'test/support/sharedEtcd.ts'), { root });
+  const { module } = await runnerImport(join(root, 'test/support/etcd/sharedEtcd.ts'), { root });
   return module.setup();
 }
 let stopEtcds;

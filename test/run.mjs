@@ -3,13 +3,13 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, root, runNode } from '../scripts/setup.mjs';
-import { closingLine, reportTo } from './support/reports.mjs';
-import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
-import { v8Flags } from './support/v8Flags.mjs';
+import { closingLine, reportTo } from './support/runner/reports.mjs';
+import { startStopwatch, timeLine, totalLine } from './support/runner/stopwatch.mjs';
+import { v8Flags } from './support/runner/v8Flags.mjs';
 
 const projects = ['unit', 'mocked', 'page', 'vectors', 'smoke'];
 // `minimal` prints only the failures and the summary.
-const reporters = ['minimal', './test/support/progressReporter.mjs'];
+const reporters = ['minimal', './test/support/runner/progressReporter.mjs'];
 const report = process.env.ETCD_LIST_REPORT || join(root, 'build', 'reports', 'quick.json');
 
 // A file that is named runs even if it is slow.

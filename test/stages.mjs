@@ -3,8 +3,8 @@
 // in `after` have ended, if they are in the run. Without `--all`, a stage also gets the variables of `shortened`.
 import { join } from 'node:path';
 import { root } from '../scripts/setup.mjs';
-import { reportTo } from './support/reports.mjs';
-import { v8Flags } from './support/v8Flags.mjs';
+import { reportTo } from './support/runner/reports.mjs';
+import { v8Flags } from './support/runner/v8Flags.mjs';
 
 export const vsix = join(root, 'build', 'etcd-list-explorer.vsix');
 const reportOf = (name) => join(root, 'build', 'reports', `${name}.json`);

@@ -1,8 +1,8 @@
 /** A cluster with many types of resource, and a namespace that was deleted. */
 import { utf8 } from '#common/bytes';
-import type { EtcdWriter } from '../support/etcdWriter';
-import { deployment, namespace, object } from '../support/kubeObjects';
-import { storedPods } from '../support/storedPods';
+import type { EtcdWriter } from '#test/etcd/etcdWriter';
+import { deployment, namespace, object } from '#test/objects/kubeObjects';
+import { storedPods } from '#test/objects/storedPods';
 import { storedWorkloads } from './storedWorkloads';
 
 export const DELETED_NAMESPACE = 'gone';

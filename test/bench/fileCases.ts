@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { version } from '../../package.json';
 import { bytesText, thousands } from '#common/text/numbers';
 import { getModules, pinnedModules } from '../corpus/modules.mjs';
-import { programs } from '../support/programs';
+import { programs } from '#test/processes/programs';
 import { fromJson, wholeText } from './answers';
 import { writeAuditLog, type ApiObject } from './auditLog';
 import type { Answer, Case, Side } from './measure';

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fillWithLargeObjects, heapMb } from '#test/etcd/etcdMemory';
+import { startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { startSlowLink } from '#test/network/slowLink';
+import { dist } from '#test/processes/programs';
 import type { Row } from '../../generate/docs/markdown';
-import { fillWithLargeObjects, heapMb } from '../support/etcdMemory';
-import { startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { dist } from '../support/programs';
-import { startSlowLink } from '../support/slowLink';
 import { completeLabel, inEditor, inTerminal, type Job } from './farCases';
 import { runSide } from './measure';
 import { etcdctl } from './peers';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { runnerImport } from 'vite';
 import { counted, thousands } from '#common/text/numbers';
-import { programs } from '../support/programs';
+import { programs } from '#test/processes/programs';
 import type { Answer, Case } from './measure';
 import { etcdList } from './peers';
 

@@ -1,13 +1,13 @@
 /** Finds the programs that the benchmark compares with, and builds those that are missing. */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { programs } from '#test/processes/programs';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
 import { findOracle } from '../programs/oracle/binary.mjs';
 import { buildGo } from '../programs/oracle/build.mjs';
 import { findDuckdb } from '../duckdb/duckdb.mjs';
 import { findHelm, newestHelm } from '../helm/helm.mjs';
-import { programs } from '../support/programs';
 import type { Answer, Side } from './measure';
 
 function required(name: string, path: string | undefined): string {

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { bytesText, thousands } from '#common/text/numbers';
+import { startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { storedPods } from '#test/objects/storedPods';
+import { programs } from '#test/processes/programs';
 import { startApiServer, type ApiServer } from '../cluster/apiServer';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { programs } from '../support/programs';
 import { runSide, type Case, type TimedSide } from './measure';
 import { etcdList, etcdutl, kubernetes } from './peers';
 import { PODS, QUOTA_BYTES, saveWithHistory, withPods } from './serverCases';
-import { storedPods } from '../support/storedPods';
 
 /** Digests kubectl's table without its ages, which change between runs. */
 function digestTable(file: string): string {

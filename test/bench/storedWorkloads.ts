@@ -1,6 +1,6 @@
 /** A Deployment and a Service for each workload of `storedPods`, and their Namespaces, stored as JSON. */
 import { utf8 } from '#common/bytes';
-import { deployment, namespace, service, type KubeJson } from '../support/kubeObjects';
+import { deployment, namespace, service, type KubeJson } from '#test/objects/kubeObjects';
 
 /** Its Service has a typo in the selector. */
 export const BROKEN = 'service-00000';

@@ -1,9 +1,9 @@
 /** How late the panel shows a change, while it is sorted and scrolled and many rows change. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { thousands } from '#common/text/numbers';
-import { startEtcd } from '../support/etcdServer';
-import type { EtcdWriter } from '../support/etcdWriter';
-import { storedPods } from '../support/storedPods';
+import { startEtcd } from '#test/etcd/etcdServer';
+import type { EtcdWriter } from '#test/etcd/etcdWriter';
+import { storedPods } from '#test/objects/storedPods';
 import type { Case } from './measure';
 import { loadDriver, type Stop, type WatchingPanel } from './panelCases';
 

@@ -7,8 +7,8 @@ import { FileChangeType, type PublishDiagnosticsParams } from 'vscode-languagese
 import { sum } from '#common/sum';
 import { thousands } from '#common/text/numbers';
 import type { CheckedWorkspace } from '#protocol/check';
+import { dist } from '#test/processes/programs';
 import type { Row } from '../../generate/docs/markdown';
-import { dist } from '../support/programs';
 import { deployment, service } from './fileCases';
 import { startServer } from './languageClient.mjs';
 import { median } from './measure';

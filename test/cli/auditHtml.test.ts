@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { SavedAudit } from '#protocol/auditPage';
 import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
-import { cli } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli } from '#test/processes/cli';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder({}, 'acme-');
 writeFileSync(join(folder, 'acme.log'), sampleAuditLog());

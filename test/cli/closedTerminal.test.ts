@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { longDialTimeout } from '../support/longDialTimeout';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { waitFor } from '../support/waitFor';
-import { cli } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli } from '#test/processes/cli';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const script = spawnSync('script', ['--version'], { encoding: 'utf8' });
 const scriptMissing = requireOrSkip(

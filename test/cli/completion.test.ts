@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
-import { findProgram } from '../support/findProgram';
-import { programs } from '../support/programs';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { tempFolder } from '../support/tempFolder';
+import { findProgram } from '#test/processes/findProgram';
+import { programs } from '#test/processes/programs';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 
 const dir = tempFolder();
 writeFileSync(join(dir, 'etcd-list'), `#!/bin/sh\nexec node ${shellWord(programs.cli)} "$@"\n`, {

@@ -4,11 +4,11 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { compressed, frame } from '../support/compressed';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { runCommand } from './inProcess';
-import { tempFolder } from '../support/tempFolder';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { compressed, frame } from '#test/objects/compressed';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 let plain: DemoEtcd;
 let packed: DemoEtcd;

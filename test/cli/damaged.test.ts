@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { encodeEnvelope, encodeObjectMeta } from '../support/encode';
-import { messageField } from '../unit/engine/kube/decode/wire';
-import { runCommand } from './inProcess';
-import { cli } from './process';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
+import { messageField } from '#test/objects/wire';
+import { cli } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
 
 let etcd: DemoEtcd;
 

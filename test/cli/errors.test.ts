@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
-import { deadEndpoint } from '../support/ports';
-import { runCommand } from './inProcess';
-import { expectCalm, receiptOf, type CliResult } from './process';
+import { deadEndpoint } from '#test/network/ports';
+import { expectCalm, receiptOf, type CliResult } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
 
 let etcd: DemoEtcd;
 let web: Server;

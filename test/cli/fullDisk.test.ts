@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
-import { cli } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli } from '#test/processes/cli';
+import { tempFolder } from '#test/tempFolder';
 
 const dir = tempFolder();
 

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { utf8 } from '#common/bytes';
-import { runCommand } from './inProcess';
-import { expectCalm, expectGolden, masked, receiptOf } from './process';
+import { expectCalm, expectGolden, masked, receiptOf } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
 
 let etcd: DemoEtcd;
 let old: DemoEtcd;

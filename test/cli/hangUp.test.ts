@@ -1,8 +1,8 @@
 /** The terminal closes while a list runs. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { waitFor } from '../support/waitFor';
-import { cli, expectCalm, receiptOf } from './process';
+import { cli, expectCalm, receiptOf } from '#test/processes/cli';
+import { waitFor } from '#test/waitFor';
 
 let etcd: DemoEtcd;
 let release: () => void = () => undefined;

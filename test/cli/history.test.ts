@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { History } from '#protocol/history';
-import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { seeded } from '../support/seeded';
-import { bySize } from '../support/testSize';
-import { runCommand } from './inProcess';
-import { tempFolder } from '../support/tempFolder';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import { runCommand } from '#test/processes/inProcess';
+import { seeded } from '#test/seeded';
+import { tempFolder } from '#test/tempFolder';
+import { bySize } from '#test/testSize';
 
 const MAPS = '/registry/configmaps/';
 

@@ -7,11 +7,11 @@ import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { escapeFieldValue } from '#engine/kube/selectors/index';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { startFakeCluster } from '../support/fakeCluster';
-import { findProgram } from '../support/findProgram';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { runCommand } from './inProcess';
-import { tempFolder } from '../support/tempFolder';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { findProgram } from '#test/processes/findProgram';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 
 const ODD = `it's "$(echo x)" \`y\` \\(1), a=b | é\n`;
 const pod = (name: string, spec: object, more = {}) => ({

@@ -1,9 +1,9 @@
 /** Runs against kine releases that each lack different etcd reads. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
-import { kineMissing, startKine } from '../support/kineServer';
-import { startOldKine } from '../support/oldKine';
-import { runCommand } from './inProcess';
+import { kineMissing, startKine } from '#test/etcd/kineServer';
+import { startOldKine } from '#test/etcd/oldKine';
+import { runCommand } from '#test/processes/inProcess';
 
 const object = (apiVersion: string, kind: string, name: string, more: object = {}): Uint8Array => {
   const metadata = { name, namespace: 'web', labels: { app: name.slice(0, 1) } };

@@ -5,10 +5,10 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
-import { sarifFaults } from '../support/sarif';
-import { runCommand, useFolder } from './inProcess';
-import { cli, expectCalm, expectGolden, type CliResult } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { sarifFaults } from '#test/lint/sarif';
+import { cli, expectCalm, expectGolden, type CliResult } from '#test/processes/cli';
+import { runCommand, useFolder } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const POD = 'apiVersion: v1\nkind: Pod\nmetadata:\n  labels:\n';
 const BAD = `${POD}    app: x y\n`;

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { runCommand } from '#test/processes/inProcess';
 import { folderWith } from '../helm/support';
-import { runCommand } from './inProcess';
 
 const hooks = readFileSync(join(import.meta.dirname, '../../.pre-commit-hooks.yaml'), 'utf8');
 const [hook] = parse(hooks) as [{ entry: string }];

@@ -2,12 +2,12 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { connectMcp, type McpSession } from '../support/mcpClient';
-import { notReadOnly } from '../support/readOnly';
-import { shopSnapshot } from '../support/shopSnapshot';
-import { cli } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { shopSnapshot } from '#test/backups/shopSnapshot';
+import { notReadOnly } from '#test/etcd/readOnly';
+import { cli } from '#test/processes/cli';
+import { connectMcp, type McpSession } from '#test/processes/mcpClient';
+import { tempFolder } from '#test/tempFolder';
 
 interface Schema {
   readonly properties?: Record<string, Schema>;

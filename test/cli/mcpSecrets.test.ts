@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { kubeconfigText } from '../support/fakeApiServer';
-import { writeFakeKubectl } from '../support/fakeKubectl';
-import { connectMcp, type McpSession } from '../support/mcpClient';
-import { tempFolder } from '../support/tempFolder';
+import { kubeconfigText } from '#test/apiServer/fakeApiServer';
+import { writeFakeKubectl } from '#test/apiServer/fakeKubectl';
+import { connectMcp, type McpSession } from '#test/processes/mcpClient';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder();
 const calls = writeFakeKubectl(

@@ -5,9 +5,9 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { runCommand, useFolder } from './inProcess';
-import { cli, expectCalm, expectGolden, receiptOf, type CliResult } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli, expectCalm, expectGolden, receiptOf, type CliResult } from '#test/processes/cli';
+import { runCommand, useFolder } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const scrapes = join(import.meta.dirname, 'scrapes');
 const text = (name: string): string => readFileSync(join(scrapes, name), 'utf8');

@@ -1,7 +1,7 @@
 /** `overview -o html`, as a process: the page's files come from the build. */
 import { expect, it } from 'vitest';
 import type { Overview } from '#protocol/overview';
-import { cli } from './process';
+import { cli } from '#test/processes/cli';
 
 it('writes one page with its policy and the answer', async () => {
   const { code, stdout } = await cli.run(['demo', '--pods=200', '--', 'overview', '-o', 'html']);

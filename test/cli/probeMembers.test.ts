@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { etcdMissing, makeDataDir, startEtcd } from '../support/etcdServer';
-import { startFaultProxy } from '../support/faultProxy';
-import { findProgram } from '../support/findProgram';
-import { reservePorts } from '../support/ports';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { waitFor } from '../support/waitFor';
-import { runCommand } from './inProcess';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { etcdMissing, makeDataDir, startEtcd } from '#test/etcd/etcdServer';
+import { startFaultProxy } from '#test/network/faultProxy';
+import { reservePorts } from '#test/network/ports';
+import { findProgram } from '#test/processes/findProgram';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { waitFor } from '#test/waitFor';
 
 const isMissing =
   etcdMissing('3.5') || requireOrSkip('etcdctl', findProgram('etcdctl'), 'install etcd-client');

@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { etcdMissing, startEtcd, type EtcdOptions, type EtcdVersion } from '../support/etcdServer';
-import { RawEtcd } from '../support/rawEtcd';
-import { notReadOnly } from '../support/readOnly';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { runCommand } from './inProcess';
+import { etcdMissing, startEtcd, type EtcdOptions, type EtcdVersion } from '#test/etcd/etcdServer';
+import { RawEtcd } from '#test/etcd/rawEtcd';
+import { notReadOnly } from '#test/etcd/readOnly';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { runCommand } from '#test/processes/inProcess';
 
 const tokenOfLatest = Buffer.from('{"v":"meta.k8s.io/v1","rv":-1,"start":"a"}').toString(
   'base64url',
 );
 
-const client = join(import.meta.dirname, '../support/getPaths.mjs');
+const client = join(import.meta.dirname, '../support/processes/getPaths.mjs');
 
 /** Every command and its exit code, with each set of flags that changes how it reads. */
 const commands: readonly (readonly [readonly string[], number])[] = [

@@ -2,12 +2,12 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
-import { runCommand } from './inProcess';
-import { expectCalm, receiptOf, type CliResult } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { sharedEtcd, type SharedEtcd } from '#test/etcd/sharedEtcd';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { expectCalm, receiptOf, type CliResult } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const pod = (name: string): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'web' } });

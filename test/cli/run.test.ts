@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CallRecord } from '#engine/sources/demo/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { waitFor } from '../support/waitFor';
-import { runCommand, useFolder } from './inProcess';
-import { cli, expectCalm, expectGolden, masked, receiptOf } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli, expectCalm, expectGolden, masked, receiptOf } from '#test/processes/cli';
+import { runCommand, useFolder } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const QUERIES = `# Which nginx pods are there, and how much is read to find them?
 

@@ -7,11 +7,11 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { reservePort } from '../support/ports';
-import { cli, expectCalm, type RunOptions } from './process';
+import { reservePort } from '#test/network/ports';
+import { cli, expectCalm, type RunOptions } from '#test/processes/cli';
 
 const node = process.execPath;
-const client = join(import.meta.dirname, '../support/getPaths.mjs');
+const client = join(import.meta.dirname, '../support/processes/getPaths.mjs');
 let etcd: DemoEtcd;
 
 beforeAll(async () => {

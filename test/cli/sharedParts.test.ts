@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { programs } from '../support/programs';
-import { tempFolder } from '../support/tempFolder';
+import { programs } from '#test/processes/programs';
+import { tempFolder } from '#test/tempFolder';
 
 const parts = join(dirname(programs.cli), '../parts');
 const oxlint = join(import.meta.dirname, '../../node_modules/oxlint/bin/oxlint');

@@ -7,11 +7,11 @@ import { etcdListWord, programWord, withoutBatchQuotes } from '#common/shellWord
 import type { Shell } from '#common/userShell';
 import type { Cluster } from '#protocol/etcdUsage';
 import { planMaintenance } from '#diagnosis/usage/maintenance';
-import { findProgram } from '../support/findProgram';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { hostileWords, ordinaryWords } from '../support/shellWords';
-import { cli } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli } from '#test/processes/cli';
+import { findProgram } from '#test/processes/findProgram';
+import { hostileWords, ordinaryWords } from '#test/processes/shellWords';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 
 const bin = tempFolder();
 const scripts = {

@@ -9,10 +9,10 @@ import type { CallRecord } from '#engine/sources/demo/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { WINDOW_BYTES } from '#engine/etcd/client';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { waitFor } from '../support/waitFor';
-import { cli, expectCalm, receiptOf, type CliResult } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { cli, expectCalm, receiptOf, type CliResult } from '#test/processes/cli';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const PODS = 12_000;
 /** Makes the Pods add up to four times what a stream sends before anyone reads, so it cannot end early. */

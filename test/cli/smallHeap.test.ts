@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { cli } from './process';
-import { tempFolder } from '../support/tempFolder';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { cli } from '#test/processes/cli';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder();
 

@@ -4,10 +4,10 @@ import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { utf8 } from '#common/bytes';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
-import { etcdBinary, startEtcd } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { runCommand } from './inProcess';
-import { cli, expectCalm, receiptOf } from './process';
+import { etcdBinary, startEtcd } from '#test/etcd/etcdServer';
+import { cli, expectCalm, receiptOf } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
 
 let etcd: DemoEtcd;
 

@@ -5,9 +5,9 @@ import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'nod
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { join, resolve } from 'node:path';
-import type { Certificates } from '../support/certificates';
-import { reservePort } from '../support/ports';
-import { waitFor } from '../support/waitFor';
+import type { Certificates } from '#test/network/certificates';
+import { reservePort } from '#test/network/ports';
+import { waitFor } from '#test/waitFor';
 
 export interface ApiServerOptions {
   readonly binary: string;

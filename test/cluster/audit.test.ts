@@ -1,7 +1,7 @@
 /** The ranking of `etcd-list audit` beside what three clients really did, and what the server counted. */
 import { afterAll, describe, expect, it } from 'vitest';
+import { waitFor } from '#test/waitFor';
 import { Counters, labelOf } from '../drill/counters';
-import { waitFor } from '../support/waitFor';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
 

@@ -11,12 +11,12 @@ import {
 import type { ServerResponse } from 'node:http';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, afterEach, describe, expect, inject, it, onTestFinished, vi } from 'vitest';
-import { listOnAnySource, startProcess, statusWhere } from '../lsp/client';
-import { makeCertificates } from '../support/certificates';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { connectMcp } from '../support/mcpClient';
-import { programs } from '../support/programs';
-import { waitFor } from '../support/waitFor';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { makeCertificates } from '#test/network/certificates';
+import { listOnAnySource, startProcess, statusWhere } from '#test/processes/lspClient';
+import { connectMcp } from '#test/processes/mcpClient';
+import { programs } from '#test/processes/programs';
+import { waitFor } from '#test/waitFor';
 
 const kubectl = inject('cluster')?.kubectl;
 const certificates = makeCertificates();

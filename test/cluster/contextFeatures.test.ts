@@ -9,8 +9,8 @@ import {
   startClient,
   statusWhere,
   type Client,
-} from '../lsp/client';
-import { waitFor } from '../support/waitFor';
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 import { clusterUnderTest } from './cluster';
 import { tokenAfter } from './sourceRequests';
 

@@ -1,6 +1,6 @@
 /** `get -o kubectl` from a context, beside `kubectl get`. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { clusterUnderTest } from './cluster';
 import { qualified } from './discovery';
 import { kubectlOutput } from './kubectl';

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import { startClient } from '../lsp/client';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { runCommand } from '#test/processes/inProcess';
+import { startClient } from '#test/processes/lspClient';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
 import { kubectlOutput } from './kubectl';

@@ -1,6 +1,6 @@
 /** Runs `etcd-list` on the etcd of the cluster. */
-import { runCommand } from '../cli/inProcess';
-import type { CliResult } from '../cli/process';
+import type { CliResult } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
 import type { Cluster } from './setup';
 
 export function etcdList(

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { waitFor } from '../support/waitFor';
+import { waitFor } from '#test/waitFor';
 import type { ApiClient, ApiReply } from './apiServer';
 import { resourcePath, servedResources, type ServedResource } from './discovery';
 

@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, inject, it, onTestFinished } from 'vitest';
-import { makeCertificates } from '../support/certificates';
-import { startEtcd } from '../support/etcdServer';
+import { startEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates } from '#test/network/certificates';
 import { PATIENT, runningWatch } from '../unit/cli/runningWatch';
 import { ApiClient, startApiServer } from './apiServer';
 import { findControlPlane } from './programs.mjs';

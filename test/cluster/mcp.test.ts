@@ -1,6 +1,6 @@
 /** The tools for an assistant, on a real API server. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connectMcp, type McpSession } from '../support/mcpClient';
+import { connectMcp, type McpSession } from '#test/processes/mcpClient';
 import { clusterUnderTest } from './cluster';
 
 const under = await clusterUnderTest();

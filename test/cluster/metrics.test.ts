@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { DUMP_PATH, RequestCounter } from '#engine/scrape/requestsInFlight';
-import { EtcdWriter } from '../support/etcdWriter';
-import { waitFor } from '../support/waitFor';
+import { EtcdWriter } from '#test/etcd/etcdWriter';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
-import { tempFolder } from '../support/tempFolder';
 
 const under = await clusterUnderTest();
 

@@ -1,6 +1,6 @@
 /** Kubernetes pages wrongly if a field selector names the namespace (rule N1), and `get` does not. */
 import { afterAll, expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
 

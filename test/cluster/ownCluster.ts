@@ -1,8 +1,8 @@
 /** The shared cluster's objects are compared, so a test that writes many starts its own. */
 import { join } from 'node:path';
 import { expect, inject, onTestFinished } from 'vitest';
-import { makeCertificates } from '../support/certificates';
-import { waitFor } from '../support/waitFor';
+import { makeCertificates } from '#test/network/certificates';
+import { waitFor } from '#test/waitFor';
 import { ApiClient, startApiServer } from './apiServer';
 import { findControlPlane } from './programs.mjs';
 

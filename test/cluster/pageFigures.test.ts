@@ -2,9 +2,7 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, inject, it, vi } from 'vitest';
-import { query, useServer } from '../lsp/client';
-import { makeCertificates } from '../support/certificates';
-import { startEtcd } from '../support/etcdServer';
+import { startEtcd } from '#test/etcd/etcdServer';
 import {
   expectTruePages,
   labelsOf,
@@ -13,7 +11,9 @@ import {
   pagings,
   SELECTORS,
   type PagedObject,
-} from '../support/pagedRun';
+} from '#test/lists/pagedRun';
+import { makeCertificates } from '#test/network/certificates';
+import { query, useServer } from '#test/processes/lspClient';
 import { ApiClient, startApiServer } from './apiServer';
 import { findControlPlane } from './programs.mjs';
 

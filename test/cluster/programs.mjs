@@ -5,8 +5,8 @@ import { existsSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:
 import { join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
 import { buildGo } from '../programs/oracle/build.mjs';
-import { condaInstall } from '../support/condaInstall.mjs';
-import { makeFolder } from '../support/makeFolder.mjs';
+import { condaInstall } from '../support/runner/condaInstall.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
 
 const goModule = join(import.meta.dirname, '../programs/kubernetes');
 const moduleFile = (name) => readFileSync(join(goModule, name), 'utf8');

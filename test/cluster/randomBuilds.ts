@@ -1,7 +1,7 @@
 /** Small Kustomize trees: a workload and its selectors in a base, and the layers that may change them. */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import type { Files } from '../support/overlayTrees';
+import type { Files } from '#test/lint/overlayTrees';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -12,8 +12,8 @@ import {
   it,
   onTestFinished,
 } from 'vitest';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findGoClient } from '../programs/oracle/binary.mjs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { clusterUnderTest } from './cluster';
 import { runClient } from './kubectl';
 import { startServing, type Serving } from './startServe';

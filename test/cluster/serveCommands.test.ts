@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findHelm, newestHelm } from '../helm/helm.mjs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { kubectlOutput, runClient, type KubectlRan } from './kubectl';
 import { COMMANDS, FAILING_COMMANDS, REFUSED_COMMANDS } from './serveCommands';
 import { startServing, type Serving } from './startServe';

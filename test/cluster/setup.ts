@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { ApiClient, startApiServer, type ApiAddress } from './apiServer';
 import { fillCluster } from './fill';
 import { findControlPlane, findKubernetes, minorOf } from './programs.mjs';

@@ -1,7 +1,7 @@
 /** Sharded lists from the API server, from `serve`, and from `get`. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import { BAD_SYNTAX, END, INVALID, range, SPELLINGS } from '../support/shards';
+import { BAD_SYNTAX, END, INVALID, range, SPELLINGS } from '#test/lists/shards';
+import { runCommand } from '#test/processes/inProcess';
 import type { ApiClient } from './apiServer';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import type { CliResult } from '../cli/process';
+import type { CliResult } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
 import { kubectlOutput } from './kubectl';

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parseArgs } from '#cli/args/parse';
 import type { Failure } from '#protocol/failure';
 import type { ListColumns, ListParams, ListQuery, ListRow } from '#protocol/model';
-import { query, refusalOf, rowsOf, startClient, type Client } from '../lsp/client';
+import { query, refusalOf, rowsOf, startClient, type Client } from '#test/processes/lspClient';
 import { clusterUnderTest } from './cluster';
 import { compactAndSave } from './snapshot';
 import { COMPACTED_TO, PASSWORD, REQUESTS } from './sourceRequests';

@@ -1,6 +1,6 @@
 /** Random objects of uneven sizes, and random lists of them. */
 import fc from 'fast-check';
-import { seeded } from '../support/seeded';
+import { seeded } from '#test/seeded';
 
 /** The fields of each resource, around a text that gives the object its size. */
 const BODIES = {

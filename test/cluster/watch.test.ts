@@ -6,10 +6,10 @@ import { createInterface } from 'node:readline';
 import { expect, inject, it, onTestFinished } from 'vitest';
 import { Encryption } from '#engine/kube/encryption/encryption';
 import { toPrintable } from '#engine/kube/print/printable';
-import { makeCertificates } from '../support/certificates';
-import { startEtcd } from '../support/etcdServer';
-import { follow, openContext, openEtcd } from '../support/followedList';
-import { seeded } from '../support/seeded';
+import { startEtcd } from '#test/etcd/etcdServer';
+import { follow, openContext, openEtcd } from '#test/lists/followedList';
+import { makeCertificates } from '#test/network/certificates';
+import { seeded } from '#test/seeded';
 import { ApiClient, startApiServer } from './apiServer';
 import { findControlPlane } from './programs.mjs';
 

@@ -4,9 +4,9 @@ import { dirname } from 'node:path';
 import fc from 'fast-check';
 import { expect, inject, it, onTestFinished } from 'vitest';
 import type { WorkedOut } from '#protocol/served';
-import { runCommand } from '../cli/inProcess';
-import { startEtcd } from '../support/etcdServer';
-import { startKine } from '../support/kineServer';
+import { startEtcd } from '#test/etcd/etcdServer';
+import { startKine } from '#test/etcd/kineServer';
+import { runCommand } from '#test/processes/inProcess';
 import { pathOf, startOwnCluster } from './ownCluster';
 
 /** `PAGES_RELEASE=1.31.4`, `PAGES_KINE=1` and `PAGES_LISTS=200` choose another run. */

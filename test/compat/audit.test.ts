@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { reasonById } from '#diagnosis/reasons/findReason';
-import { cli } from '../cli/process';
+import { cli } from '#test/processes/cli';
 import { event, tarOf, zipOf } from '../unit/diagnosis/audit/log/support';
 import * as contract from './contract';
 import { expectShape } from './shape';

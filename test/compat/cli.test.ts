@@ -14,12 +14,12 @@ import { utf8 } from '#common/bytes';
 import { wantsColour } from '#cli/style';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { CallFailure } from '#engine/sources/demo/failures';
-import { cli, receiptOf, type CliResult } from '../cli/process';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { encodeEnvelope } from '../support/encode';
-import { deadEndpoint } from '../support/ports';
-import { RawEtcd } from '../support/rawEtcd';
-import { END, range } from '../support/shards';
+import { RawEtcd } from '#test/etcd/rawEtcd';
+import { END, range } from '#test/lists/shards';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { deadEndpoint } from '#test/network/ports';
+import { encodeEnvelope } from '#test/objects/encode';
+import { cli, receiptOf, type CliResult } from '#test/processes/cli';
 import * as contract from './contract';
 import { expectShape, words } from './shape';
 import {

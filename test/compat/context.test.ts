@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { cli } from '../cli/process';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { startFakeCluster, type Override } from '../support/fakeCluster';
-import { namespace, service } from '../support/kubeObjects';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { startFakeCluster, type Override } from '#test/apiServer/fakeCluster';
+import { namespace, service } from '#test/objects/kubeObjects';
+import { cli } from '#test/processes/cli';
 import * as contract from './contract';
 import { expectShape, words } from './shape';
 import { copySamples, jsonOf, outcome, recordsOf } from './support';

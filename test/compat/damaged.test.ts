@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { cli } from '../cli/process';
-import { damagedShop, shopDataFile } from '../support/shopSnapshot';
+import { damagedShop, shopDataFile } from '#test/backups/shopSnapshot';
+import { cli } from '#test/processes/cli';
 import { exitCodes } from './contract';
 import { each, expectShape, words } from './shape';
 import { bodyClient, copySamples } from './support';

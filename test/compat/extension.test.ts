@@ -25,13 +25,13 @@ import type { ListRow } from '#protocol/model';
 import { chartContent } from '../../webview/panel/chart/chartContent';
 import { allColumns } from '#protocol/rows/columns';
 import { toCsv, rowsToJson, toNdjson, toReceipt } from '../../webview/panel/export/exporters';
-import { reservePort } from '../support/ports';
+import { reservePort } from '#test/network/ports';
 import { figuresOf, figureTexts } from '../../webview/panel/run/pinnedRun';
 import { readSaved } from '../../webview/panel/savedState';
 import { initialState } from '../../webview/panel/state';
 import { sentenceOf } from '../../webview/panel/run/totalsText';
-import { programs } from '../support/programs';
-import { waitFor } from '../support/waitFor';
+import { programs } from '#test/processes/programs';
+import { waitFor } from '#test/waitFor';
 import { FakeMemory } from '../unit/client/support';
 import * as contract from './contract';
 import laterHistory from './samples/history-1.1.0.json';
@@ -40,9 +40,9 @@ import savedSettings from './samples/settings.json';
 import kubeconfigStorage from './samples/storage-1.2.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
-import { tempFolder } from '../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
-vi.mock('vscode', () => import('../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const root = join(import.meta.dirname, '..', '..');
 const { contributes } = manifest;

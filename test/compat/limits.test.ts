@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8, utf8Lossy } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { cli } from '../cli/process';
+import { cli } from '#test/processes/cli';
 import { exitCodes } from './contract';
 import { jsonOf } from './support';
 

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
-import { cli } from '../cli/process';
+import { cli } from '#test/processes/cli';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import { copySamples, jsonOf, outcome } from './support';

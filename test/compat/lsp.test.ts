@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startProcess } from '../lsp/client';
-import { programs } from '../support/programs';
+import { startProcess } from '#test/processes/lspClient';
+import { programs } from '#test/processes/programs';
 import * as contract from './contract';
 
 it('lsp takes its flags, answers on standard output, and exits with 0', async () => {

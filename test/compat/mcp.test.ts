@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { cli } from '../cli/process';
-import { connectMcp, type McpSession } from '../support/mcpClient';
-import { shopSnapshot } from '../support/shopSnapshot';
+import { shopSnapshot } from '#test/backups/shopSnapshot';
+import { cli } from '#test/processes/cli';
+import { connectMcp, type McpSession } from '#test/processes/mcpClient';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import { copySamples, expectCards } from './support';

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { cli } from '../cli/process';
+import { cli } from '#test/processes/cli';
 import { line as logLine } from '../unit/diagnosis/audit/log/support';
 import * as contract from './contract';
 import { each, expectShape } from './shape';

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { cli } from '../cli/process';
+import { cli } from '#test/processes/cli';
 import { exitCodes } from './contract';
 import { outcome } from './support';
 

@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { cli } from '../cli/process';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { writeFakeKubectl } from '../support/fakeKubectl';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { writeFakeKubectl } from '#test/apiServer/fakeKubectl';
+import { shopSnapshot } from '#test/backups/shopSnapshot';
+import { cli } from '#test/processes/cli';
 import { zipOf } from '../unit/diagnosis/audit/log/support';
-import { shopSnapshot } from '../support/shopSnapshot';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import {
@@ -426,7 +426,7 @@ describe('a snapshot with history', () => {
   });
 
   it('serve answers discovery and lists, refuses writes and strangers, and cleans up', async () => {
-    const script = join(import.meta.dirname, '../support/serveClient.mjs');
+    const script = join(import.meta.dirname, './serveClient.mjs');
     const answers = jsonOf(
       await run('serve', '--snapshot=history.db.gz', process.execPath, script),
     );

@@ -3,10 +3,10 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
-import type { CliResult } from '../cli/process';
+import type { CliResult } from '#test/processes/cli';
+import { tempFolder } from '#test/tempFolder';
 import { bases, card } from './contract';
 import { expectShape } from './shape';
-import { tempFolder } from '../support/tempFolder';
 
 /** The copy is removed after the tests of the file. */
 export function copySamples(): string {
@@ -28,7 +28,10 @@ export function vectorOf(metric: object, value: number): string {
 }
 
 /** A client for `serve`, which prints the status of each path. */
-export const client = [process.execPath, join(import.meta.dirname, '../support/getPaths.mjs')];
+export const client = [
+  process.execPath,
+  join(import.meta.dirname, '../support/processes/getPaths.mjs'),
+];
 
 /** A client for `serve`, which prints the body of one path. */
 export const bodyClient = [

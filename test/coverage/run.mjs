@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, runNode } from '../../scripts/setup.mjs';
-import { v8Flags } from '../support/v8Flags.mjs';
+import { v8Flags } from '../support/runner/v8Flags.mjs';
 import { FLOORS, folderCoverage, PROJECTS } from './floors.mjs';
 
 const args = process.argv.slice(2);

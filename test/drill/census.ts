@@ -1,7 +1,7 @@
 /** The true counts and sizes, which the model gets as its input. */
+import { waitFor } from '#test/waitFor';
 import { RESOURCES, requestPath, type Client, type Resource } from '../../generate/drill/clients';
 import type { Census } from '../../generate/drill/measurements';
-import { waitFor } from '../support/waitFor';
 import type { ControlPlane } from './controlPlane';
 import { labelOf, scrapeApiServer, type Counters } from './counters';
 

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
+import { startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
 import {
   ApiClient,
   killWhenGone,
@@ -12,8 +14,6 @@ import {
   type ApiAddress,
 } from '../cluster/apiServer';
 import { minorOf } from '../cluster/programs.mjs';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { startEtcd, type EtcdVersion } from '../support/etcdServer';
 
 /** A release that can stream its lists gets an etcd that can too. */
 export const etcdVersionFor = (release: string): EtcdVersion =>

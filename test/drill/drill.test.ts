@@ -6,7 +6,7 @@ import { CLIENTS, requestPath } from '../../generate/drill/clients';
 import { clientOf } from '../../generate/drill/measurements';
 import type { Overview } from '#protocol/overview';
 import type { RequestCost } from '#explain/cost/model';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import {
   drillReleases,
   findControlPlane,
@@ -14,9 +14,9 @@ import {
   minorOf,
   kubernetesRelease,
 } from '../cluster/programs.mjs';
-import { chosenReleases } from '../support/releases.mjs';
-import { etcdMissing } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { chosenReleases } from '../support/runner/releases.mjs';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { differences } from './compare';
 import { etcdVersionFor, startControlPlane, type ControlPlane } from './controlPlane';
 import { MAX_BACKGROUND_BYTES, measureAfterCompaction, runDrill, type Drill } from './measure';

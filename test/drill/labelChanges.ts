@@ -1,5 +1,5 @@
 /** Changes of the labels in claim templates and in the templates of Jobs, for a dry run to judge. */
-import { object, type KubeJson } from '../support/kubeObjects';
+import { object, type KubeJson } from '#test/objects/kubeObjects';
 
 const STORED = { app: 'b', team: 'shop' };
 

@@ -6,12 +6,6 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { ClusterReport, PlacedDiagnostic } from '#cli/lint/report';
-import { runCommand } from '../cli/inProcess';
-import { etcdList } from '../cluster/etcdList';
-import { compactAndSave } from '../cluster/snapshot';
-import { METADATA } from '../helm/charts';
-import { findHelm, newestHelm } from '../helm/helm.mjs';
-import { folderWith, lintHelm } from '../helm/support';
 import {
   budget,
   deployment,
@@ -21,8 +15,14 @@ import {
   policy,
   service,
   type KubeJson,
-} from '../support/fakeCluster';
-import { requireOrSkip } from '../support/requireOrSkip';
+} from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { etcdList } from '../cluster/etcdList';
+import { compactAndSave } from '../cluster/snapshot';
+import { METADATA } from '../helm/charts';
+import { findHelm, newestHelm } from '../helm/helm.mjs';
+import { folderWith, lintHelm } from '../helm/support';
 import { soon } from './installedApp';
 import { labelChanges } from './labelChanges';
 import { listItems, liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';

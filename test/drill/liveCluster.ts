@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { requireOrSkip } from '#test/requireOrSkip';
 import type { ApiClient } from '../cluster/apiServer';
 import { findControlPlane, findKubernetes, kubernetesRelease } from '../cluster/programs.mjs';
-import { etcdMissing } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { etcdVersionFor, startControlPlane, type ControlPlane } from './controlPlane';
 
 export const NODES = ['node-a', 'node-b', 'node-c'];

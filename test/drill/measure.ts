@@ -1,8 +1,8 @@
 /** Runs the clients one after the other, and reads from the servers' counters what each cost. */
 import { isDeepStrictEqual } from 'node:util';
+import { waitFor } from '#test/waitFor';
 import { PAGERS, THROTTLED, type Client } from '../../generate/drill/clients';
 import type { Census, Figures, Measurement } from '../../generate/drill/measurements';
-import { waitFor } from '../support/waitFor';
 import { countWrites, takeCensus, waitUntilCounted } from './census';
 import type { ControlPlane } from './controlPlane';
 import { etcdSentBytes, labelOf, scrapeApiServer, type Counters } from './counters';

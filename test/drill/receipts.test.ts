@@ -1,11 +1,11 @@
 /** The receipts of `etcd-list get` beside the counters of the newest API server, for the same lists. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import type { CliResult } from '../cli/process';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import type { CliResult } from '#test/processes/cli';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { etcdList } from '../cluster/etcdList';
 import { findControlPlane, newestRelease } from '../cluster/programs.mjs';
-import { etcdMissing } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { startControlPlane, type ControlPlane } from './controlPlane';
 import { labelOf, scrapeApiServer } from './counters';
 import { create } from './workloads';

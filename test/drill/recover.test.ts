@@ -7,11 +7,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { findProgram } from '#test/processes/findProgram';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
+import { dist } from '#test/processes/programs';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findHelm, newestHelm } from '../helm/helm.mjs';
-import { findProgram } from '../support/findProgram';
-import { longDialTimeout } from '../support/longDialTimeout';
-import { dist } from '../support/programs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import {
   branch,
   depot,

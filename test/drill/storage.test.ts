@@ -2,13 +2,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates } from '#test/network/certificates';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { waitFor } from '#test/waitFor';
 import { ApiClient, startApiServer } from '../cluster/apiServer';
 import { etcdList } from '../cluster/etcdList';
 import { findKubernetes } from '../cluster/programs.mjs';
-import { makeCertificates } from '../support/certificates';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { waitFor } from '../support/waitFor';
 
 const programs = findKubernetes();
 const isMissing =

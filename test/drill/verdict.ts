@@ -1,6 +1,6 @@
 /** What `etcd-list metrics` must find between the drill's first and last scrape. */
 import { expect } from 'vitest';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 interface Report {
   readonly verdict: { readonly findings: readonly { kind: string; resource: string }[] };

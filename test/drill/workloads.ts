@@ -1,7 +1,7 @@
 /** What the cluster holds. The controllers make the Pods and nearly all Events. */
+import { waitFor } from '#test/waitFor';
 import { THROTTLED } from '../../generate/drill/clients';
 import type { ApiClient } from '../cluster/apiServer';
-import { waitFor } from '../support/waitFor';
 import type { ControlPlane } from './controlPlane';
 
 /** Everybody in this group may do anything. */

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { duckdbQuery, type DuckdbInput } from '#diagnosis/audit/query/duckdbQuery';
 import { MEASURE_COLUMNS } from '#diagnosis/audit/query/totals';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
+import { audit, logText, START, verdict } from '#test/reports/countedLogs';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 import { INCIDENTS } from '../incidents/incidents';
 import { recordedLog } from '../incidents/recording';
-import { audit, logText, START, verdict } from '../support/countedLogs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { findDuckdb } from './duckdb.mjs';
-import { tempFolder } from '../support/tempFolder';
 
 const duckdb = findDuckdb();
 const folder = tempFolder();

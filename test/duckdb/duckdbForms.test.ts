@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { fromGkeEntry } from '#diagnosis/audit/log/forms/gkeEntry';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
+import { audit, START } from '#test/reports/countedLogs';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 import { INCIDENTS } from '../incidents/incidents';
 import { recordedLog } from '../incidents/recording';
-import { audit, START } from '../support/countedLogs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { findDuckdb } from './duckdb.mjs';
-import { tempFolder } from '../support/tempFolder';
 
 const duckdb = findDuckdb();
 

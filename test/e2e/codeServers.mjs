@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
-import { chosenReleases } from '../support/releases.mjs';
+import { chosenReleases } from '../support/runner/releases.mjs';
 
 /**
  * code-server is a VS Code that a browser can drive. Each release needs a specific Node.js, which

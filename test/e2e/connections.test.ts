@@ -2,8 +2,8 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { openWalkthrough, pictures, rowMenu, stepsDone, treeRow } from './support/explorer';
 import { connectByPalette, dialog } from './support/parts';

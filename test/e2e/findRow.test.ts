@@ -1,6 +1,6 @@
 /** From a connection that lacks its user to the broken Pods of a node. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { editorShows } from './support/parts';

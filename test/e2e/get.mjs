@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { makeFolder } from '../support/makeFolder.mjs';
-import { npm } from '../support/npm.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
+import { npm } from '../support/runner/npm.mjs';
 import { findYamlServer } from '../programs/yamlServer/find.mjs';
 import { makeYamlServer, yamlServerName } from '../programs/yamlServer/make.mjs';
 import {

@@ -1,6 +1,6 @@
 /** An object's past, on a real etcd. The screenshot "history" is the one in docs/images. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { expand, pictures, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';

@@ -1,8 +1,8 @@
 /** Real kubectl on the demo cluster. The screenshot "kubectl" is the one in docs/images. */
 import { existsSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findKubernetes } from '../cluster/programs.mjs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';

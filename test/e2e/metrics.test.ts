@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { busyLoads, scrapeText } from '../support/sampleScrape';
+import { busyLoads, scrapeText } from '#test/reports/sampleScrape';
 import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures } from './support/explorer';

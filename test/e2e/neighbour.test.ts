@@ -3,7 +3,7 @@
  * a Kubernetes schema, on the same documents.
  */
 import { describe, expect, it } from 'vitest';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findYamlServer } from '../programs/yamlServer/find.mjs';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { packNeighbour } from './support/neighbour';

@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { startProcess } from '../lsp/client';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { startProcess } from '#test/processes/lspClient';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 import { onPath } from './codeServers.mjs';
 import { vsixFile } from './support/extensions';
-import { tempFolder } from '../support/tempFolder';
 
 /** Ordinary growth stays far below this. Source maps or a bundled node_modules would exceed it. */
 const MAX_BYTES = 5_000_000;

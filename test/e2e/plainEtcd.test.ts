@@ -1,6 +1,6 @@
 /** An etcd that holds no Kubernetes: its tree, its lists and its values. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { expand, pictures, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';

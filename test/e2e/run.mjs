@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { join, relative } from 'node:path';
 import { ensureInstalled, root, runNode } from '../../scripts/setup.mjs';
 import { getEtcds } from '../programs/etcd/get.mjs';
-import { failedFiles, replaceResults, reportTo } from '../support/reports.mjs';
-import { v8Flags } from '../support/v8Flags.mjs';
+import { failedFiles, replaceResults, reportTo } from '../support/runner/reports.mjs';
+import { v8Flags } from '../support/runner/v8Flags.mjs';
 import { vscodeVersions } from './codeServers.mjs';
 import { getCodeServers } from './get.mjs';
 

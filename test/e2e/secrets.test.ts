@@ -1,7 +1,7 @@
 /** Passwords are never written to disk, and Secret values are masked. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import type { RunningEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import type { RunningEtcd } from '#test/etcd/etcdServer';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { editorShows, saidOnce } from './support/parts';

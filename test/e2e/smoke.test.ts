@@ -1,7 +1,7 @@
 /** Runs the smoke test in code-server: the newest, and the oldest that is supported. */
 import { expect, it } from 'vitest';
-import { killAll } from '../support/processes';
-import type { Process } from '../support/processes';
+import { killAll } from '#test/processes/processes';
+import type { Process } from '#test/processes/processes';
 import { describeVSCode, newestVSCode, vscodeVersions } from './support/describeVSCode';
 import { smokeFiles, smokeTests } from './support/smokeTests';
 import { useTlsServers } from './support/tlsServers';

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
-import { damagedShop } from '../support/shopSnapshot';
+import { damagedShop } from '#test/backups/shopSnapshot';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { expand, pictures, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';

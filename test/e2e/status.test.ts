@@ -2,11 +2,11 @@
  * The status bar item with an etcd that has RangeStream, one that does not, and one that goes down.
  */
 import { afterAll, describe, expect, it } from 'vitest';
-import { startFaultProxy } from '../support/faultProxy';
-import type { FaultProxy } from '../support/faultProxy';
-import { etcdMissing } from '../support/etcdServer';
-import { sharedEtcd } from '../support/sharedEtcd';
-import type { SharedEtcd } from '../support/sharedEtcd';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { sharedEtcd } from '#test/etcd/sharedEtcd';
+import type { SharedEtcd } from '#test/etcd/sharedEtcd';
+import { startFaultProxy } from '#test/network/faultProxy';
+import type { FaultProxy } from '#test/network/faultProxy';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';

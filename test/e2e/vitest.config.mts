@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
-import { v8Flags } from '../support/v8Flags.mjs';
+import { v8Flags } from '../support/runner/v8Flags.mjs';
 
 const withPictures = process.env['PICTURES'] === '1';
 
@@ -42,7 +42,7 @@ export default defineConfig({
       '**/desktop/*.test.ts',
       ...(withPictures ? [] : ['**/pictures.test.ts']),
     ],
-    globalSetup: ['test/support/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
+    globalSetup: ['test/support/etcd/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
     sequence: { sequencer: ByWindow },
     isolate: false,
     execArgv: v8Flags,

@@ -1,6 +1,6 @@
 /** Watch in the panel, on a real etcd. The screenshot "watch" is the one in docs/images. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { pods } from './support/pods';

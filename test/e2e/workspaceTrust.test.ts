@@ -3,11 +3,11 @@
  * restart.
  */
 import { afterAll, describe, expect, it } from 'vitest';
-import { startFaultProxy } from '../support/faultProxy';
-import type { FaultProxy } from '../support/faultProxy';
-import { etcdMissing } from '../support/etcdServer';
-import { sharedEtcd } from '../support/sharedEtcd';
-import type { SharedEtcd } from '../support/sharedEtcd';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { sharedEtcd } from '#test/etcd/sharedEtcd';
+import type { SharedEtcd } from '#test/etcd/sharedEtcd';
+import { startFaultProxy } from '#test/network/faultProxy';
+import type { FaultProxy } from '#test/network/faultProxy';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { clearNotifications, statusTooltip } from './support/parts';

@@ -1,9 +1,9 @@
 /** A learner, which copies the data of a cluster and refuses most calls. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import { askGateway, joinEtcd } from '../support/etcdCluster';
-import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
-import { waitFor } from '../support/waitFor';
+import { etcdMissing, etcdVersions, startEtcd } from '#test/etcd/etcdServer';
+import { runCommand } from '#test/processes/inProcess';
+import { waitFor } from '#test/waitFor';
+import { askGateway, joinEtcd } from './etcdCluster';
 
 const pod = (name: string): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'web' } });

@@ -4,11 +4,11 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import { startSecureCluster, type SecureCluster, type Member } from '../support/secureCluster';
-import { etcdMissing } from '../support/etcdServer';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { runCommand } from '#test/processes/inProcess';
+import { waitFor } from '#test/waitFor';
+import { startSecureCluster, type SecureCluster, type Member } from './secureCluster';
 import { Random } from '../referee/random';
-import { waitFor } from '../support/waitFor';
 
 const count = Number(process.env['FAULTS'] ?? 8);
 const seed = Number(process.env['FAULTS_SEED'] ?? 1);

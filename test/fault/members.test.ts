@@ -5,12 +5,12 @@ import { silentLog } from '#common/log';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import type { EtcdReader } from '#engine/etcd/interfaces';
-import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
-import { follow } from '../support/followedFeed';
-import { testFeeds } from '../support/testFeed';
-import { encodeTestObject } from '../support/testObjects';
-import { listOptions, testStore, type ListInput } from '../support/testStore';
-import { waitFor } from '../support/waitFor';
+import { follow } from '#test/lists/followedFeed';
+import { testFeeds } from '#test/lists/testFeed';
+import { listOptions, testStore, type ListInput } from '#test/lists/testStore';
+import { startFaultProxy, type FaultProxy } from '#test/network/faultProxy';
+import { encodeTestObject } from '#test/objects/testObjects';
+import { waitFor } from '#test/waitFor';
 
 const count = 2000;
 const nameOf = (i: number): string => `p${String(i).padStart(4, '0')}`;

@@ -7,8 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { programs } from '../support/programs';
-import { tempFolder } from '../support/tempFolder';
+import { programs } from '#test/processes/programs';
+import { tempFolder } from '#test/tempFolder';
 
 const count = 10_000;
 const valueBytes = 40_000;

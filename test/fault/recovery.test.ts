@@ -2,12 +2,12 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
-import { askGateway, startCluster } from '../support/etcdCluster';
-import { etcdMissing, type RunningEtcd } from '../support/etcdServer';
-import { findProgram } from '../support/findProgram';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { waitFor } from '../support/waitFor';
+import { etcdMissing, type RunningEtcd } from '#test/etcd/etcdServer';
+import { findProgram } from '#test/processes/findProgram';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { waitFor } from '#test/waitFor';
+import { askGateway, startCluster } from './etcdCluster';
 
 interface Status {
   readonly header: { readonly member_id: string };

@@ -7,20 +7,20 @@ import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import { EtcdError } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { StoreError } from '#engine/store/errors';
-import { makeCertificates } from '../support/certificates';
 import {
   allEtcdVersions,
   etcdMissing,
   startEtcd,
   type EtcdVersion,
   type RunningEtcd,
-} from '../support/etcdServer';
-import { startCluster } from '../support/etcdCluster';
-import { startFaultProxy } from '../support/faultProxy';
-import { follow } from '../support/followedFeed';
-import { reservePort } from '../support/ports';
-import { testFeeds } from '../support/testFeed';
-import { waitFor } from '../support/waitFor';
+} from '#test/etcd/etcdServer';
+import { follow } from '#test/lists/followedFeed';
+import { testFeeds } from '#test/lists/testFeed';
+import { makeCertificates } from '#test/network/certificates';
+import { startFaultProxy } from '#test/network/faultProxy';
+import { reservePort } from '#test/network/ports';
+import { waitFor } from '#test/waitFor';
+import { startCluster } from './etcdCluster';
 
 function connected(config: ConnectionConfig): EtcdReader {
   const reader = connect(config);

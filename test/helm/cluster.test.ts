@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { useServer } from '../lsp/client';
-import { deployment, namespace, service, startFakeCluster } from '../support/fakeCluster';
+import { deployment, namespace, service, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { useServer } from '#test/processes/lspClient';
 import { below, METADATA } from './charts';
 import { describeHelm, folderWith, lintHelm } from './support';
 

@@ -12,7 +12,7 @@ import type {
   LocationLink,
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
-import { useServer } from '../lsp/client';
+import { useServer } from '#test/processes/lspClient';
 import {
   below,
   budget,

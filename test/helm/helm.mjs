@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
-import { condaInstall } from '../support/condaInstall.mjs';
-import { makeFolder } from '../support/makeFolder.mjs';
-import { chosenReleases } from '../support/releases.mjs';
+import { condaInstall } from '../support/runner/condaInstall.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
+import { chosenReleases } from '../support/runner/releases.mjs';
 
 export const newestHelm = '4.2.0';
 export const olderHelm = '3.19.0';

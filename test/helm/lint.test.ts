@@ -1,10 +1,10 @@
 /** `lint --helm` renders a chart, and marks the lines of its templates. */
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
+import { sarifFaults } from '#test/lint/sarif';
+import { runCommand } from '#test/processes/inProcess';
 import { lintedCharts } from '../compat/contract';
 import { expectShape } from '../compat/shape';
-import { sarifFaults } from '../support/sarif';
 import {
   below,
   budget,

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isError } from '#selectors/language/diagnostics';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
-import { bySize } from '../support/testSize';
+import { bySize } from '#test/testSize';
 import { below, budget, deployment, LABELS, METADATA, service, WRONG, type Files } from './charts';
 import { randomChart } from './randomCharts';
 import { describeHelm, folderWith, lintHelm, ovenWith } from './support';

@@ -1,7 +1,7 @@
 /** A chart's values, release and namespace, from `.etcd-list.yaml` and from flags. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runCommand } from '../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { deployment, service } from './charts';
 import { describeHelm, lintHelm, ovenWith } from './support';
 

@@ -1,7 +1,7 @@
 /** The examples of the rules for charts. */
 import { dirname } from 'node:path';
 import { it } from 'vitest';
-import { checkExample, examples } from '../support/ruleExamples';
+import { checkExample, examples } from '#test/lint/ruleExamples';
 import { describeHelm } from './support';
 
 describeHelm('the example of a rule', (helm) => {

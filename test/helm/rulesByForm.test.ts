@@ -2,10 +2,10 @@
 import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
 import { ruleOf, type DiagnosticCode } from '#selectors/language/rules';
-import { runCommand } from '../cli/inProcess';
-import { withOverlay, type LintResult } from '../support/overlayTrees';
-import { tempFolder } from '../support/tempFolder';
-import { clusterFlags, examples, STORED } from '../support/ruleExamples';
+import { withOverlay, type LintResult } from '#test/lint/overlayTrees';
+import { clusterFlags, examples, STORED } from '#test/lint/ruleExamples';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { describeHelm } from './support';
 
 /** These are about a change to a cluster, a comment, or text that holds no object. */

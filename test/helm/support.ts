@@ -4,11 +4,11 @@ import { buffer } from 'node:stream/consumers';
 import tar from 'tar-stream';
 import { describe } from 'vitest';
 import type { LintedChart, PlacedDiagnostic } from '#cli/lint/report';
-import { runCommand } from '../cli/inProcess';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 import { below, OVEN, type Files } from './charts';
 import { findHelm, helmReleases } from './helm.mjs';
-import { tempFolder } from '../support/tempFolder';
 
 /** Runs the tests with each release of Helm. */
 export function describeHelm(title: string, tests: (helm: string) => void): void {

@@ -11,8 +11,8 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { checkChart } from '#selectors/helm/checkChart';
 import type { ChartRequest } from '#selectors/helm/model';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
-import { runCommand } from '../cli/inProcess';
-import { waitFor } from '../support/waitFor';
+import { runCommand } from '#test/processes/inProcess';
+import { waitFor } from '#test/waitFor';
 import { below, LABELS, METADATA, service } from './charts';
 import { describeHelm, folderWith, lintHelm, ovenWith, packed } from './support';
 

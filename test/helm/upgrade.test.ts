@@ -10,7 +10,7 @@ import {
   service,
   startFakeCluster,
   type KubeJson,
-} from '../support/fakeCluster';
+} from '#test/apiServer/fakeCluster';
 import { below, METADATA } from './charts';
 import { describeHelm, folderWith, lintHelm } from './support';
 

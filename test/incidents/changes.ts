@@ -1,6 +1,6 @@
 /** Changes to a recorded log, after which its diagnosis must stay the same. */
 import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
-import type { Random } from '../support/seeded';
+import type { Random } from '#test/seeded';
 
 type Log = readonly LoggedRequest[];
 type IsCulprit = (request: LoggedRequest) => boolean;

@@ -13,8 +13,8 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
-import { makeFolder } from '../support/makeFolder.mjs';
-import { npm } from '../support/npm.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
+import { npm } from '../support/runner/npm.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 

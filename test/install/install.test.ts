@@ -3,11 +3,11 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
+import { isFull } from '#test/testSize';
 import { findKubernetes } from '../cluster/programs.mjs';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { isFull } from '../support/testSize';
 import { npmInBox, packedClone } from './box';
-import { tempFolder } from '../support/tempFolder';
 
 /** Tests every way to install the command line, from a clean clone into folders outside it. */
 const root = join(import.meta.dirname, '..', '..');

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
-import { condaInstall } from '../support/condaInstall.mjs';
-import { makeFolder } from '../support/makeFolder.mjs';
+import { condaInstall } from '../support/runner/condaInstall.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
 
 export const nodeReleases = ['20.19', '22', '24'];
 

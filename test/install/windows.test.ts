@@ -7,11 +7,11 @@ import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findProgram } from '../support/findProgram';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { findProgram } from '#test/processes/findProgram';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 import { npmInBox, packedClone } from './box';
 import { findNode, nodeReleases } from './nodes.mjs';
-import { tempFolder } from '../support/tempFolder';
 
 const box = tempFolder();
 const program = join(box, 'local/node_modules/etcd-list-explorer/dist/cli/main.js');

@@ -12,15 +12,15 @@ import type {
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import type { HoverText } from '#protocol/model';
-import { runCommand } from '../cli/inProcess';
-import { connectMcp } from '../support/mcpClient';
-import { programs } from '../support/programs';
+import { runCommand } from '#test/processes/inProcess';
+import { connectMcp } from '#test/processes/mcpClient';
+import { programs } from '#test/processes/programs';
 import { HeldMarks } from '#lsp/language/heldMarks';
 import { WORKSPACE_LIMITS } from '#lsp/language/workspaceFiles';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
-import { waitFor } from '../support/waitFor';
-import { query, useServer } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { waitFor } from '#test/waitFor';
+import { query, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 

@@ -7,10 +7,10 @@ import type { AuditParams, AuditProgress } from '#protocol/auditPage';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { runCommand } from '../cli/inProcess';
-import { connectTo, query, refusalOf, useServer, type Client } from './client';
+import { runCommand } from '#test/processes/inProcess';
+import { connectTo, query, refusalOf, useServer, type Client } from '#test/processes/lspClient';
 import type { RequestFilter } from '#protocol/requestFilter';
-import { tempFolder } from '../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 const folder = tempFolder({}, 'acme-logs-');

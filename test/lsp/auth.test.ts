@@ -6,9 +6,9 @@ import {
   startEtcd,
   type EtcdVersion,
   type RunningEtcd,
-} from '../support/etcdServer';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { list, refusalOf, rowsOf, useServer, type Client } from './client';
+} from '#test/etcd/etcdServer';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { list, refusalOf, rowsOf, useServer, type Client } from '#test/processes/lspClient';
 
 const server = useServer();
 

@@ -17,9 +17,9 @@ import {
   service,
   startFakeCluster,
   type KubeJson,
-} from '../support/fakeCluster';
-import { refusalOf, useServer } from './client';
-import { tempFolder } from '../support/tempFolder';
+} from '#test/apiServer/fakeCluster';
+import { refusalOf, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 

@@ -4,8 +4,8 @@ import { utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { CompareProgress } from '#protocol/compare';
 import type { Report } from '#protocol/report';
-import { waitFor } from '../support/waitFor';
-import { connectTo, query, refusalOf, useServer } from './client';
+import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

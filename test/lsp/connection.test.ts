@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ConnectionStatus } from '#protocol/status';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import { deadEndpoint } from '../support/ports';
-import { waitFor } from '../support/waitFor';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { deadEndpoint } from '#test/network/ports';
 import {
   connectTo,
   query,
@@ -11,7 +10,8 @@ import {
   startProcess,
   type Client,
   type StartOptions,
-} from './client';
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const clients: Client[] = [];
 

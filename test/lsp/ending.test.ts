@@ -12,11 +12,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { LspRequest } from '#protocol/lsp';
-import { kubeconfigText } from '../support/fakeApiServer';
-import { deadEndpoint } from '../support/ports';
-import { childrenOf, hasEnded } from '../support/processes';
-import { programs } from '../support/programs';
-import { waitFor } from '../support/waitFor';
+import { kubeconfigText } from '#test/apiServer/fakeApiServer';
+import { deadEndpoint } from '#test/network/ports';
 import {
   connectTo,
   list,
@@ -27,8 +24,11 @@ import {
   useServer,
   type Client,
   type ProcessClient,
-} from './client';
-import { tempFolder } from '../support/tempFolder';
+} from '#test/processes/lspClient';
+import { childrenOf, hasEnded } from '#test/processes/processes';
+import { programs } from '#test/processes/programs';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

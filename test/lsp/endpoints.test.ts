@@ -6,11 +6,10 @@ import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ConnectionSetting } from '#protocol/settings';
-import { etcdMissing, etcdVersions } from '../support/etcdServer';
-import { deadEndpoint } from '../support/ports';
-import { sharedEtcd } from '../support/sharedEtcd';
-import { waitFor } from '../support/waitFor';
-import { noHost, startFakeEtcd } from '../unit/engine/etcd/fakeEtcd';
+import { etcdMissing, etcdVersions } from '#test/etcd/etcdServer';
+import { noHost, startFakeEtcd } from '#test/etcd/fakeEtcd';
+import { sharedEtcd } from '#test/etcd/sharedEtcd';
+import { deadEndpoint } from '#test/network/ports';
 import {
   connectTo,
   expectInTenMinutes,
@@ -19,7 +18,8 @@ import {
   statusWhere,
   useServer,
   type Client,
-} from './client';
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

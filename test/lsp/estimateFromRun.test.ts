@@ -4,11 +4,11 @@ import { exactly } from '#common/text/estimatedFigure';
 import type { CostRow, ListEstimate } from '#protocol/estimate';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ListQuery, TotalEntry } from '#protocol/model';
+import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
 import { givenByRun, withMeasuredRun } from '../../webview/panel/explain/estimateFromRun';
 import { freshRun, progressOf } from '../../webview/panel/run/run';
 import { afterDone, afterEvents } from '../../webview/panel/run/runEvents';
 import { whyRun } from '../../webview/panel/run/whyRun';
-import { connectTo, query, refusalOf, useServer } from './client';
 
 const server = useServer();
 

@@ -7,12 +7,12 @@ import { stringify } from 'yaml';
 import { utf8 } from '#common/bytes';
 import { connect } from '#engine/etcd/connect';
 import { countStored } from '#engine/sources/usage/countStored';
-import { allocatedMb, fillWithLargeObjects, fillWithMixedSizes } from '../support/etcdMemory';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { deployment } from '../support/kubeObjects';
-import { waitFor } from '../support/waitFor';
-import { connectTo, query, useServer, type Client } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { allocatedMb, fillWithLargeObjects, fillWithMixedSizes } from '#test/etcd/etcdMemory';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { deployment } from '#test/objects/kubeObjects';
+import { connectTo, query, useServer, type Client } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ExplainParams } from '#protocol/explain';
 import type { ServedTotal } from '#protocol/served';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { connectTo, query, refusalOf, useServer } from './client';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

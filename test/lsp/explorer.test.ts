@@ -5,10 +5,10 @@ import { prefixEnd, utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { UsageProgress } from '#protocol/usage';
-import { runCommand } from '../cli/inProcess';
-import { decodeRange } from '../support/rangeRequest';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { connectTo, refusalOf, useServer } from './client';
+import { decodeRange } from '#test/etcd/rangeRequest';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { runCommand } from '#test/processes/inProcess';
+import { connectTo, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

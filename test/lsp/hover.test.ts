@@ -1,7 +1,7 @@
 /** Hovers in open documents. */
 import { describe, expect, it } from 'vitest';
 import type { HoverText } from '#protocol/model';
-import { refusalOf, useServer, type Client } from './client';
+import { refusalOf, useServer, type Client } from '#test/processes/lspClient';
 
 const json = JSON.stringify({ v: 'meta.k8s.io/v1', rv: 84213, start: 'web/nginx-009900\u0000' });
 const token = Buffer.from(json).toString('base64url');

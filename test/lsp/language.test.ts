@@ -13,11 +13,18 @@ import type {
   RegistrationParams,
   TextDocumentRegistrationOptions,
 } from 'vscode-languageserver/node';
-import { waitFor } from '../support/waitFor';
+import { waitFor } from '#test/waitFor';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { connectTo, list, refusalOf, rowsOf, useServer, type Client } from './client';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import {
+  connectTo,
+  list,
+  refusalOf,
+  rowsOf,
+  useServer,
+  type Client,
+} from '#test/processes/lspClient';
 
 const uri = 'file:///a/web.yaml';
 const textDocument = { uri };

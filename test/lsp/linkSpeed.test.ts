@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { ListEvent } from '#protocol/model';
-import { startSlowLink } from '../support/slowLink';
-import { connectTo, list, useServer } from './client';
+import { startSlowLink } from '#test/network/slowLink';
+import { connectTo, list, useServer } from '#test/processes/lspClient';
 
 const LINK = { roundTripMs: 20, megabits: 50 };
 const BYTES_PER_MS = (LINK.megabits * 1000) / 8;

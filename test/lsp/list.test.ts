@@ -2,9 +2,16 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ListDone, ListParams } from '#protocol/model';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { Gatekeeper } from '../support/gatekeeper';
-import { waitFor } from '../support/waitFor';
-import { connectTo, hasGaps, query, startClient, startProcess, type Client } from './client';
+import { Gatekeeper } from '#test/lint/gatekeeper';
+import {
+  connectTo,
+  hasGaps,
+  query,
+  startClient,
+  startProcess,
+  type Client,
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const pods = 3000;
 

@@ -3,13 +3,20 @@ import { join } from 'node:path';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ListEvent } from '#protocol/model';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { startFaultProxy } from '../support/faultProxy';
-import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';
-import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
-import { waitFor } from '../support/waitFor';
-import { connectTo, hasGaps, list, rowsOf, useServer, type Client } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { startRecordingProxy, type RecordedCall } from '#test/etcd/recordingProxy';
+import { sharedEtcd, type SharedEtcd } from '#test/etcd/sharedEtcd';
+import { startFaultProxy } from '#test/network/faultProxy';
+import {
+  connectTo,
+  hasGaps,
+  list,
+  rowsOf,
+  useServer,
+  type Client,
+} from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

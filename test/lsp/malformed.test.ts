@@ -10,7 +10,7 @@ import {
   startProcess,
   type Client,
   type ProcessClient,
-} from './client';
+} from '#test/processes/lspClient';
 
 let client: Client;
 

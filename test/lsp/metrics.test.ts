@@ -9,10 +9,10 @@ import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { ScrapeSource } from '#protocol/metrics';
 import { MAX_PART_LENGTH } from '#protocol/names';
-import { reservePort } from '../support/ports';
-import { waitFor } from '../support/waitFor';
-import { connectTo, list, refusalOf, useServer, type Client } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { reservePort } from '#test/network/ports';
+import { connectTo, list, refusalOf, useServer, type Client } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 const scrapes = join(import.meta.dirname, '..', 'cli', 'scrapes');

@@ -1,8 +1,8 @@
 /** The panel's pages of a list whose field selector names the namespace (rule N1). */
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { expectTruePages, nameAt } from '../support/pagedRun';
-import { connectTo, list, query, useServer } from './client';
+import { expectTruePages, nameAt } from '#test/lists/pagedRun';
+import { connectTo, list, query, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 const NAMES = [0, 1, 2, 3, 4].map(nameAt);

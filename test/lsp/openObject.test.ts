@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistorySubject } from '#protocol/historyParams';
-import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
-import { connectTo, list, refusalOf, rowsOf, useServer } from './client';
+import { etcdMissing, etcdVersions, startEtcd } from '#test/etcd/etcdServer';
+import { connectTo, list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

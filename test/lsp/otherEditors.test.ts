@@ -13,9 +13,9 @@ import type { Declared } from '#lsp/editor';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import { withPlainPunctuation } from '#lsp/standalone';
 import { requestParams } from '#protocol/lsp';
-import { programs } from '../support/programs';
-import { refusalOf, startProcess, useServer } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { refusalOf, startProcess, useServer } from '#test/processes/lspClient';
+import { programs } from '#test/processes/programs';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 const PATIENT = { timeout: 60_000 };

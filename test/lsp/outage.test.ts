@@ -1,12 +1,12 @@
 /** The status follows etcd when it goes down, comes back, or is replaced at the same address. */
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
-import { type FaultProxy } from '../support/faultProxy';
-import { kineMissing, startKine } from '../support/kineServer';
-import { sharedEtcd } from '../support/sharedEtcd';
-import { waitFor } from '../support/waitFor';
-import { connectTo, list, rowsOf, useServer } from './client';
+import { etcdMissing, startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import { kineMissing, startKine } from '#test/etcd/kineServer';
+import { sharedEtcd } from '#test/etcd/sharedEtcd';
+import { type FaultProxy } from '#test/network/faultProxy';
+import { connectTo, list, rowsOf, useServer } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 import { isBack, isDown, outageRig, takeDown, until, wasDown } from './outageRig';
 
 const server = useServer();

@@ -1,9 +1,9 @@
 /** Takes etcds down, and waits for the status to follow. */
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ConnectionStatus } from '#protocol/status';
-import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
-import { waitFor } from '../support/waitFor';
-import { type Client, type TestServer } from './client';
+import { startFaultProxy, type FaultProxy } from '#test/network/faultProxy';
+import { type Client, type TestServer } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
 

@@ -7,10 +7,10 @@ import type { Overview, OverviewProgress } from '#protocol/overview';
 import type { UsageReport } from '#protocol/usage';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { runCommand } from '../cli/inProcess';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { connectTo, query, refusalOf, statusWhere, useServer } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { runCommand } from '#test/processes/inProcess';
+import { connectTo, query, refusalOf, statusWhere, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 

@@ -9,8 +9,8 @@ import {
   pagedObjects,
   pagings,
   SELECTORS,
-} from '../support/pagedRun';
-import { connectTo, list, query, useServer } from './client';
+} from '#test/lists/pagedRun';
+import { connectTo, list, query, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

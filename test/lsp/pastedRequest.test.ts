@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { pastedRequests } from '../support/pastedRequests';
-import { range } from '../support/shards';
-import { startClient, type Client } from './client';
+import { range } from '#test/lists/shards';
+import { startClient, type Client } from '#test/processes/lspClient';
+import { pastedRequests } from '#test/reports/pastedRequests';
 
 let client: Client;
 

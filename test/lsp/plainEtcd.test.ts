@@ -5,10 +5,18 @@ import { toHex, utf8 } from '#common/bytes';
 import { rawPrefixWord } from '#common/rawPrefix';
 import { MAX_LEVEL_ENTRIES } from '#protocol/explorer';
 import type { ListQuery } from '#protocol/model';
-import { runCommand } from '../cli/inProcess';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { kineMissing, startKine } from '../support/kineServer';
-import { connectTo, list, query, rowsOf, startClient, useServer, type Client } from './client';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { kineMissing, startKine } from '#test/etcd/kineServer';
+import { runCommand } from '#test/processes/inProcess';
+import {
+  connectTo,
+  list,
+  query,
+  rowsOf,
+  startClient,
+  useServer,
+  type Client,
+} from '#test/processes/lspClient';
 
 const PARTS = ['a', '/', '/', '.', '..', '\0', '\xff', '\xc3\xa9', '%2f', '\\x41', '"', ' ', '\n'];
 const oddKey = fc

@@ -1,8 +1,15 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { reservePort } from '../support/ports';
-import { waitFor } from '../support/waitFor';
-import { connectTo, list, query, refusalOf, statusWhere, useServer } from './client';
+import { reservePort } from '#test/network/ports';
+import {
+  connectTo,
+  list,
+  query,
+  refusalOf,
+  statusWhere,
+  useServer,
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

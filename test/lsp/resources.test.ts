@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { decodeRange } from '../support/rangeRequest';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { connectTo, list, query, rowsOf, useServer } from './client';
+import { decodeRange } from '#test/etcd/rangeRequest';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { connectTo, list, query, rowsOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

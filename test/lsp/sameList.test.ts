@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { FailureCode } from '#protocol/errors';
-import { runCommand } from '../cli/inProcess';
-import { connectTo, refusalOf, rowsOf, startClient, type Client } from './client';
+import { runCommand } from '#test/processes/inProcess';
+import { connectTo, refusalOf, rowsOf, startClient, type Client } from '#test/processes/lspClient';
 
 let etcd: DemoEtcd;
 let client: Client;

@@ -12,14 +12,14 @@ import { takeHandle } from '#protocol/handle';
 import type { ListEvent, ListQuery } from '#protocol/model';
 import type { PanelClient } from '#protocol/panelRpc';
 import type { ConnectionStatus } from '#protocol/status';
+import { receiptTotal } from '#test/lists/receiptTotal';
+import { runCommand } from '#test/processes/inProcess';
+import { connectTo, query, useServer, type Client } from '#test/processes/lspClient';
 import { Controller } from '../../webview/panel/controller';
 import type { Run } from '../../webview/panel/run/run';
 import { initialState } from '../../webview/panel/state';
 import { Store } from '../../webview/panel/store';
 import { ownReadsText, sentenceOf } from '../../webview/panel/run/totalsText';
-import { runCommand } from '../cli/inProcess';
-import { connectTo, query, useServer, type Client } from './client';
-import { receiptTotal } from '../support/receiptTotal';
 
 const server = useServer();
 

@@ -4,9 +4,15 @@ import type { CompletionList } from 'vscode-languageserver/node';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { SelectorField } from '#protocol/check';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { waitFor } from '../support/waitFor';
-import { connectTo, query, useServer, type Client, type StartOptions } from './client';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import {
+  connectTo,
+  query,
+  useServer,
+  type Client,
+  type StartOptions,
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { takeHandle } from '#protocol/handle';
 import type { ServeStarted } from '#protocol/serve';
-import { connectTo, useServer } from './client';
+import { connectTo, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

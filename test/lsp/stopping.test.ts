@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { ListEvent } from '#protocol/model';
-import { waitFor } from '../support/waitFor';
-import { connectTo, list, refusalOf, rowsOf, useServer } from './client';
+import { connectTo, list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

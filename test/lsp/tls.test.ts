@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ConnectionSetting } from '#protocol/settings';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { sharedEtcd } from '../support/sharedEtcd';
-import { list, refusalOf, useServer, type Client } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { sharedEtcd } from '#test/etcd/sharedEtcd';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { list, refusalOf, useServer, type Client } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 type Tls = NonNullable<ConnectionSetting['tls']>;

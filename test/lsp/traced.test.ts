@@ -4,8 +4,8 @@ import { Trace } from 'vscode-jsonrpc/node';
 import { redact } from '#client/lsp/redact';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { waitFor } from '../support/waitFor';
-import { connectTo, useServer, type Client } from './client';
+import { connectTo, useServer, type Client } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

@@ -4,13 +4,13 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { ListParams, ListQuery } from '#protocol/model';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
+import { connectTo, query, useServer } from '#test/processes/lspClient';
 import { givenByRun } from '../../webview/panel/explain/estimateFromRun';
 import { continuedRun, freshRun, type Run } from '../../webview/panel/run/run';
 import { runDetails } from '../../webview/panel/run/runDetails';
 import { afterDone, afterEvents } from '../../webview/panel/run/runEvents';
 import { pagesOf } from '../../webview/panel/run/runPages';
 import { whyRun } from '../../webview/panel/run/whyRun';
-import { connectTo, query, useServer } from './client';
 
 const server = useServer();
 

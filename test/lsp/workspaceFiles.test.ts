@@ -6,9 +6,9 @@ import { expect, it } from 'vitest';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspaceFiles';
 import { customDefinitions } from '#selectors/language/manifest/customDefinitions';
-import { waitFor } from '../support/waitFor';
-import { useServer } from './client';
-import { tempFolder } from '../support/tempFolder';
+import { useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

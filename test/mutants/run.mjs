@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ensureBuilt, root } from '../../scripts/setup.mjs';
-import { startStopwatch, totalLine } from '../support/stopwatch.mjs';
+import { startStopwatch, totalLine } from '../support/runner/stopwatch.mjs';
 import { allConditions, draw, hash } from './conditions.mjs';
 import { openQuickTests } from './quickTests.mjs';
 

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { audit, logText, printQuery, START, verdict } from '#test/reports/countedLogs';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { INCIDENTS } from '../incidents/incidents';
 import { recordedLog } from '../incidents/recording';
-import { audit, logText, printQuery, START, verdict } from '../support/countedLogs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { findTrino } from './programs.mjs';
 import { startTrino, type Trino } from './trinoServer';
 

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { printQuery } from '../support/countedLogs';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { printQuery } from '#test/reports/countedLogs';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findKqlAnalyzer } from './programs.mjs';
 
 const script = join(import.meta.dirname, 'analyzeKql.mjs');

@@ -2,9 +2,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
-import { condaInstall } from '../support/condaInstall.mjs';
-import { makeFolder } from '../support/makeFolder.mjs';
-import { npm } from '../support/npm.mjs';
+import { condaInstall } from '../support/runner/condaInstall.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
+import { npm } from '../support/runner/npm.mjs';
 
 const TRINO_RELEASE = '434';
 /** It has no dependencies, so it needs no lock file. */

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { reservePort } from '../support/ports';
-import { waitFor } from '../support/waitFor';
+import { reservePort } from '#test/network/ports';
+import { waitFor } from '#test/waitFor';
 
 export interface Trino {
   /** Replaces the table `audit_logs` with the lines of this text. */

@@ -2,7 +2,8 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { tempFolder } from '#test/tempFolder';
 import { Cluster } from './cluster';
 import { Court, stateOf } from './court';
 import { Engine } from './engine';
@@ -13,7 +14,6 @@ import { families } from './plans/families';
 import { listOf } from './plans/lists';
 import type { BadPlan, ClusterPlan } from './plans/plan';
 import { playRandom } from './playRandom';
-import { tempFolder } from '../support/tempFolder';
 
 const scratch = tempFolder();
 

@@ -1,7 +1,7 @@
 /** Compares upstream's watch cache, run by the oracle, with the data in etcd. */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
+import { etcdMissing } from '#test/etcd/etcdServer';
 import { Court } from './court';
 import { tell } from './enough';
 import { oracleMissing, type Change, type ListAsk, type ListAnswer } from './oracle';

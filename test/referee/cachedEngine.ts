@@ -12,7 +12,7 @@ import { SelectorError } from '#engine/kube/selectors/types';
 import { StoreError } from '#engine/store/errors';
 import { ListFailedError } from '#engine/store/interfaces';
 import { objectDecoder } from '#engine/store/items/objectDecoder';
-import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
+import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
 import { errorOutcome, itemLine, optionsOf, podFields } from './engine';
 import { ourMetrics } from './metrics';
 import type { ListAsk } from './oracle';

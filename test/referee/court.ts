@@ -1,4 +1,4 @@
-import { startEtcd, type EtcdVersion, type RunningEtcd } from '../support/etcdServer';
+import { startEtcd, type EtcdVersion, type RunningEtcd } from '#test/etcd/etcdServer';
 import { Engine } from './engine';
 import { Oracle } from './oracle';
 

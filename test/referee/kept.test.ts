@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
+import { etcdMissing } from '#test/etcd/etcdServer';
 import { Cluster } from './cluster';
 import { Court } from './court';
 import { tell } from './enough';

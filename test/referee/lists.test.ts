@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
+import { etcdMissing } from '#test/etcd/etcdServer';
 import { Court } from './court';
 import type { Engine } from './engine';
 import { Cluster } from './cluster';

@@ -2,8 +2,8 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findOracle, requirePinned } from '../programs/oracle/binary.mjs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import type { GraftPlan } from './plans/plan';
 
 /** For `describe.skipIf(…)`. */

@@ -3,8 +3,8 @@
  * public module has it. This compares the copy with the original's results in `objects.json`.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
-import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { sharedEtcd, type SharedEtcd } from '#test/etcd/sharedEtcd';
 import { objects } from '../unit/engine/kube/fixtures';
 import { Oracle, oracleMissing } from './oracle';
 import { Place } from './place';

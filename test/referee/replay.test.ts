@@ -4,7 +4,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { tempFolder } from '#test/tempFolder';
 import { Court } from './court';
 import { Engine } from './engine';
 import { Mismatch } from './match';
@@ -15,7 +16,6 @@ import type { ClusterPlan } from './plans/plan';
 import { planText } from './plans/planFile';
 import { playRandom } from './playRandom';
 import { planFrom, planOfCase, replay, ReplayRefusal } from './replay';
-import { tempFolder } from '../support/tempFolder';
 
 const root = join(import.meta.dirname, '..', '..');
 const scratch = tempFolder();

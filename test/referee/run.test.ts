@@ -5,11 +5,11 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync }
 import { basename, dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 import { oraclePath } from '../programs/oracle/binary.mjs';
-import { etcdMissing } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { waitFor } from '../support/waitFor';
-import { tempFolder } from '../support/tempFolder';
 
 const root = join(import.meta.dirname, '..', '..');
 const scratch = tempFolder();
@@ -79,10 +79,10 @@ const notLinux = requireOrSkip('Linux', process.platform === 'linux', 'the test 
 
 describe.skipIf(notLinux || etcdMissing('3.7'))('Ctrl-C', () => {
   it('leaves no etcd and none of its data behind', async () => {
-    const script = join(root, 'test', 'support', `interrupted-${String(process.pid)}.mjs`);
+    const script = join(root, 'test/support/etcd', `interrupted-${String(process.pid)}.mjs`);
     buildSync({
       stdin: {
-        contents: `import { startEtcd } from './test/support/etcdServer';
+        contents: `import { startEtcd } from './test/support/etcd/etcdServer';
           console.log((await startEtcd('3.7')).pid);`,
         resolveDir: root,
       },

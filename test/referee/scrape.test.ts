@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { ScrapeReader } from '#engine/scrape/scrapeReader';
-import { etcdMissing } from '../support/etcdServer';
-import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { sharedEtcd, type SharedEtcd } from '#test/etcd/sharedEtcd';
 import { Engine } from './engine';
 import { tell } from './enough';
 import { Oracle, oracleMissing, type Change, type ListAnswer, type ListAsk } from './oracle';

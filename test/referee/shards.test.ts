@@ -1,7 +1,7 @@
 /** Our parser of shard selectors against upstream's. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
-import { BAD_SYNTAX, INVALID, SPELLINGS } from '../support/shards';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { BAD_SYNTAX, INVALID, SPELLINGS } from '#test/lists/shards';
 import { Court } from './court';
 import { oracleMissing, type ListAsk } from './oracle';
 

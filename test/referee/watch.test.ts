@@ -4,10 +4,10 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '#engine/etcd/connect';
 import { watchRequest } from '#engine/etcd/rpc/codecs';
-import { etcdMissing, startEtcd, type EtcdVersion, type RunningEtcd } from '../support/etcdServer';
-import { follow } from '../support/followedFeed';
-import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';
-import { testFeeds } from '../support/testFeed';
+import { etcdMissing, startEtcd, type EtcdVersion, type RunningEtcd } from '#test/etcd/etcdServer';
+import { startRecordingProxy, type RecordedCall } from '#test/etcd/recordingProxy';
+import { follow } from '#test/lists/followedFeed';
+import { testFeeds } from '#test/lists/testFeed';
 import { Oracle, oracleMissing, type Change, type ListAsk } from './oracle';
 import { showRequest } from './outcome';
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { cli, expectCalm, receiptOf } from '../cli/process';
+import { cli, expectCalm, receiptOf } from '#test/processes/cli';
 
 it('etcd-list get prints the matching rows and what they cost', async () => {
   const etcd = await startDemoEtcd();

@@ -5,8 +5,8 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { waitFor } from '../support/waitFor';
-import { connectTo, list, rowsOf, startProcess } from '../lsp/client';
+import { connectTo, list, rowsOf, startProcess } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 it('lists Pods, reports an invalid selector, and exits on request', async () => {
   const etcd = await startDemoEtcd();

@@ -9,10 +9,10 @@ import { wayNames, type Comparison, type WayName } from '#explain/compare/model'
 import { connect } from '#engine/etcd/connect';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { rangeRequest } from '#engine/etcd/rpc/codecs';
-import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
-import { oldestAndNewest, sharedSubject, type SharedSubject } from '../support/storeSubjects';
-import { encodeTestObject, type TestObject } from '../support/testObjects';
-import { listOptions, testStore } from '../support/testStore';
+import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
+import { oldestAndNewest, sharedSubject, type SharedSubject } from '#test/lists/storeSubjects';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { encodeTestObject, type TestObject } from '#test/objects/testObjects';
 
 const keys = 5000;
 const nameOf = (i: number): string => `pod-${String(i).padStart(5, '0')}`;

@@ -12,10 +12,10 @@ import {
   RangeRequest_SortTarget as SortTarget,
   WatchCreateRequest_FilterType as FilterType,
 } from '#engine/etcd/rpc/generated/rpc_pb';
-import { plainKeyValue } from '../support/plainKeyValue';
-import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
-import type { EtcdVersion, RunningEtcd } from '../support/etcdServer';
-import { isServiceError, RawEtcd } from '../support/rawEtcd';
+import { etcdMissing, etcdVersions, startEtcd } from '#test/etcd/etcdServer';
+import type { EtcdVersion, RunningEtcd } from '#test/etcd/etcdServer';
+import { plainKeyValue } from '#test/etcd/plainKeyValue';
+import { isServiceError, RawEtcd } from '#test/etcd/rawEtcd';
 
 /** To search longer for differences, set DEMO_RUNS=2000. */
 const runs = Number(process.env['DEMO_RUNS'] ?? 15);

@@ -25,14 +25,14 @@ import type { TotalRecord } from '#engine/store/interfaces';
 import { totalToJson } from '#engine/store/receipt/receiptForm';
 import { spreadSample } from '#engine/samples/spreadSample';
 import { Totals } from '#engine/lists/totals';
-import { encodeTestObject, testDecoder } from '../support/testObjects';
-import { listOptions, testStore } from '../support/testStore';
 import {
   embeddedName,
   sharedSubject,
   subjectNames,
   type SharedSubject,
-} from '../support/storeSubjects';
+} from '#test/lists/storeSubjects';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { encodeTestObject, testDecoder } from '#test/objects/testObjects';
 
 const KEYS = 30_000;
 const PER_NAMESPACE = 1000;

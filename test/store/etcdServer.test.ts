@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { makeCertificates } from '../support/certificates';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import type { EtcdOptions, RunningEtcd } from '../support/etcdServer';
-import { EtcdWriter } from '../support/etcdWriter';
-import { setup, sharedEtcd } from '../support/sharedEtcd';
-import { waitFor } from '../support/waitFor';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import type { EtcdOptions, RunningEtcd } from '#test/etcd/etcdServer';
+import { EtcdWriter } from '#test/etcd/etcdWriter';
+import { setup, sharedEtcd } from '#test/etcd/sharedEtcd';
+import { makeCertificates } from '#test/network/certificates';
+import { waitFor } from '#test/waitFor';
 
 const version = '3.7';
 

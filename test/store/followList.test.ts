@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Etcd3 } from 'etcd3';
-import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '../support/etcdServer';
-import { follow, openEtcd } from '../support/followedList';
-import { kineMissing, startKine } from '../support/kineServer';
-import { object } from '../support/kubeObjects';
+import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import { kineMissing, startKine } from '#test/etcd/kineServer';
+import { follow, openEtcd } from '#test/lists/followedList';
+import { object } from '#test/objects/kubeObjects';
 
 const keyOf = (name: string, namespace = 'shop'): string =>
   `/registry/configmaps/${namespace}/${name}`;

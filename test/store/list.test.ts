@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { connect } from '#engine/etcd/connect';
-import { allEtcdVersions } from '../support/etcdServer';
-import { notReadOnly } from '../support/readOnly';
-import { startRecordingProxy } from '../support/recordingProxy';
-import { canStream, startSubject, subjectNames } from '../support/storeSubjects';
+import { allEtcdVersions } from '#test/etcd/etcdServer';
+import { notReadOnly } from '#test/etcd/readOnly';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { canStream, startSubject, subjectNames } from '#test/lists/storeSubjects';
 import { listSuite, loadSuite, type SuiteRig } from './listSuite';
 
 describe.each(subjectNames(allEtcdVersions))('%s', (name) => {

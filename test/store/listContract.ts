@@ -6,9 +6,9 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { nextKey, utf8, utf8Lossy } from '#common/bytes';
 import { decodeContinue, encodeContinue } from '#engine/store/tokens/continueToken';
 import { ListFailedError, type ListResult, type ListStore } from '#engine/store/interfaces';
-import type { SubjectWriter } from '../support/storeSubjects';
-import { encodeTestObject, type TestObject } from '../support/testObjects';
-import { listOptions, type ListInput } from '../support/testStore';
+import type { SubjectWriter } from '#test/lists/storeSubjects';
+import { listOptions, type ListInput } from '#test/lists/testStore';
+import { encodeTestObject, type TestObject } from '#test/objects/testObjects';
 
 export interface ContractRig {
   readonly writer: SubjectWriter;

@@ -9,14 +9,14 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import { rangeRequest } from '#engine/etcd/rpc/codecs';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import type { ListResult } from '#engine/store/interfaces';
+import { overriding } from '#test/etcd/readerOverride';
+import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
+import { canStream, type StoreSubject } from '#test/lists/storeSubjects';
+import { listOptions, testStore, type ListInput, type TestStore } from '#test/lists/testStore';
+import { startFaultProxy } from '#test/network/faultProxy';
+import { encodeTestObject, testDecoder, type TestObject } from '#test/objects/testObjects';
+import { waitFor } from '#test/waitFor';
 import { failureOf, listContract } from './listContract';
-import { startFaultProxy } from '../support/faultProxy';
-import { overriding } from '../support/readerOverride';
-import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
-import { canStream, type StoreSubject } from '../support/storeSubjects';
-import { encodeTestObject, testDecoder, type TestObject } from '../support/testObjects';
-import { listOptions, testStore, type ListInput, type TestStore } from '../support/testStore';
-import { waitFor } from '../support/waitFor';
 
 export interface SuiteRig {
   readonly subject: StoreSubject;

@@ -2,16 +2,16 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock as clock } from '#common/clock';
 import { openSource } from '#engine/sources/openSource';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import { kineMissing, startKine } from '../support/kineServer';
 import {
   stagedCluster,
   states,
   testRecoveryStates,
   type WritableEtcd,
-} from '../support/recoveryStates';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { tempFolder } from '../support/tempFolder';
+} from '#test/backups/recoveryStates';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { kineMissing, startKine } from '#test/etcd/kineServer';
+import { tempFolder } from '#test/tempFolder';
 
 const VERSION = '3.6';
 const folder = tempFolder();

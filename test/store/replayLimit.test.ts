@@ -3,12 +3,12 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { progressIsSound } from '#engine/etcd/features';
 import { plainRequest } from '#engine/lists/request';
 import type { History } from '#protocol/history';
-import { runCommand } from '../cli/inProcess';
-import { allEtcdVersions, etcdMissing, startEtcd } from '../support/etcdServer';
-import { startFaultProxy } from '../support/faultProxy';
-import { follow, openEtcd } from '../support/followedList';
-import { startGrpcProxy } from '../support/grpcProxy';
-import { bySize } from '../support/testSize';
+import { allEtcdVersions, etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { startGrpcProxy } from '#test/etcd/grpcProxy';
+import { follow, openEtcd } from '#test/lists/followedList';
+import { startFaultProxy } from '#test/network/faultProxy';
+import { runCommand } from '#test/processes/inProcess';
+import { bySize } from '#test/testSize';
 import { PATIENT, runningWatch } from '../unit/cli/runningWatch';
 
 const APP = { resource: '/app/' };

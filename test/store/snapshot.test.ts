@@ -7,9 +7,9 @@ import { connect } from '#engine/etcd/connect';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
 import type { WireKeyValue } from '#engine/etcd/rpc/messages';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
-import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { tempFolder } from '../support/tempFolder';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder();
 const { signal } = new AbortController();

@@ -2,8 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { allEtcdVersions, etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
 import {
   checkContent,
   damagedCopies,
@@ -16,9 +15,10 @@ import {
   withoutHash,
   writeUpTo,
   type Damaged,
-} from '../support/snapshotDamage';
-import { bySize, isFull } from '../support/testSize';
-import { tempFolder } from '../support/tempFolder';
+} from '#test/backups/snapshotDamage';
+import { allEtcdVersions, etcdMissing, startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import { tempFolder } from '#test/tempFolder';
+import { bySize, isFull } from '#test/testSize';
 
 const folder = tempFolder();
 const file = join(folder, 'snapshot.db');

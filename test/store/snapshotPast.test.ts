@@ -8,10 +8,10 @@ import { connect } from '#engine/etcd/connect';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
-import { runCommand } from '../cli/inProcess';
-import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { tempFolder } from '../support/tempFolder';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder();
 const file = join(folder, 'etcd.db');

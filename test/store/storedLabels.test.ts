@@ -13,9 +13,9 @@ import { ServerSettings } from '#lsp/settings';
 import { LabelStore } from '#lsp/labelIndexes/labelStore';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
-import { decodeRange } from '../support/rangeRequest';
-import { notReadOnly } from '../support/readOnly';
-import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
+import { decodeRange } from '#test/etcd/rangeRequest';
+import { notReadOnly } from '#test/etcd/readOnly';
+import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
 
 const never = new AbortController().signal;
 

@@ -1,6 +1,6 @@
 /** Runs the list vectors on real etcds. `test/vectors` runs them on the embedded one. */
 import { expect, it } from 'vitest';
-import { etcdMissing } from '../support/etcdServer';
+import { etcdMissing } from '#test/etcd/etcdServer';
 import { isOwnDir, vectorsDir } from '../vectors/harness';
 import { defineVectors } from '../vectors/suite';
 

@@ -4,10 +4,10 @@ import { utf8, utf8Lossy } from '#common/bytes';
 import { connect } from '#engine/etcd/connect';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { discoverPrefixes } from '#engine/lists/targets/discover';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import type { EtcdWriter } from '../support/etcdWriter';
-import { kineMissing, startKine } from '../support/kineServer';
-import { startOldKine } from '../support/oldKine';
+import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import type { EtcdWriter } from '#test/etcd/etcdWriter';
+import { kineMissing, startKine } from '#test/etcd/kineServer';
+import { startOldKine } from '#test/etcd/oldKine';
 
 /** In key order. 0 stands for a single key. */
 const SIZES: readonly (readonly [string, number])[] = [

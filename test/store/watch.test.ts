@@ -8,11 +8,10 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import { systemClock } from '#common/clock';
 import type { RequestRecord } from '#engine/store/interfaces';
 import type { FeedEvent, FeedOptions } from '#engine/store/watch/watchInterfaces';
-import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
-import { follow, type Following } from '../support/followedFeed';
-import { FoldedState } from '../support/foldedState';
-import { notReadOnly } from '../support/readOnly';
-import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
+import { notReadOnly } from '#test/etcd/readOnly';
+import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
+import { FoldedState } from '#test/lists/foldedState';
+import { follow, type Following } from '#test/lists/followedFeed';
 import {
   newest,
   sharedSubject,
@@ -20,9 +19,10 @@ import {
   subjectNames,
   type SharedSubject,
   type StoreSubject,
-} from '../support/storeSubjects';
-import { takeTold, testFeeds, type TestFeeds } from '../support/testFeed';
-import { waitFor } from '../support/waitFor';
+} from '#test/lists/storeSubjects';
+import { takeTold, testFeeds, type TestFeeds } from '#test/lists/testFeed';
+import { startFaultProxy, type FaultProxy } from '#test/network/faultProxy';
+import { waitFor } from '#test/waitFor';
 
 /** Two pages. */
 const many = 10_100;

@@ -3,12 +3,12 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { connect } from '#engine/etcd/connect';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { WatchCache } from '#engine/store/cache/interfaces';
-import { cacheRig, longBlockMs, shortBlockMs } from '../support/cacheRig';
-import { allEtcdVersions } from '../support/etcdServer';
-import { startSubject, subjectNames, type StoreSubject } from '../support/storeSubjects';
-import type { TestObject } from '../support/testObjects';
-import { listOptions } from '../support/testStore';
-import { waitFor } from '../support/waitFor';
+import { allEtcdVersions } from '#test/etcd/etcdServer';
+import { cacheRig, longBlockMs, shortBlockMs } from '#test/lists/cacheRig';
+import { startSubject, subjectNames, type StoreSubject } from '#test/lists/storeSubjects';
+import { listOptions } from '#test/lists/testStore';
+import type { TestObject } from '#test/objects/testObjects';
+import { waitFor } from '#test/waitFor';
 import { listContract } from './listContract';
 
 describe.each(subjectNames(allEtcdVersions))('%s', (name) => {

@@ -7,11 +7,11 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8Lossy } from '#common/bytes';
 import { connect } from '#engine/etcd/connect';
 import type { ListResult } from '#engine/store/interfaces';
-import { cacheRig } from '../support/cacheRig';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { encodeTestObject, type TestObject } from '../support/testObjects';
-import { listOptions, testStore } from '../support/testStore';
-import { waitFor } from '../support/waitFor';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { cacheRig } from '#test/lists/cacheRig';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { encodeTestObject, type TestObject } from '#test/objects/testObjects';
+import { waitFor } from '#test/waitFor';
 import { watchSettings } from './watchSettings';
 
 const { writes, kills } = watchSettings();

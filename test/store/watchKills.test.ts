@@ -6,11 +6,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
 import { connect } from '#engine/etcd/connect';
 import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
-import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { FoldedState } from '../support/foldedState';
-import { RawEtcd } from '../support/rawEtcd';
-import { testFeeds } from '../support/testFeed';
-import { waitFor } from '../support/waitFor';
+import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import { RawEtcd } from '#test/etcd/rawEtcd';
+import { FoldedState } from '#test/lists/foldedState';
+import { testFeeds } from '#test/lists/testFeed';
+import { waitFor } from '#test/waitFor';
 import { watchSettings } from './watchSettings';
 
 const { writes, kills } = watchSettings();

@@ -18,8 +18,8 @@ import type { RequestRecord, RequestState } from '#engine/store/interfaces';
 import { ListEventSender } from '#lsp/lists/listEventSender';
 import type { ListEvent, RequestEntry } from '#protocol/model';
 import type { OnServedPage } from '#protocol/served';
-import { scriptedError, scriptedEtcd, scriptedValue } from '../support/scriptedEtcd';
-import { listOptions, testStore } from '../support/testStore';
+import { scriptedError, scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
 import { keptContext } from './cli/support';
 
 const SIX_OF_17 = { received: 6_200_000, expected: 17_000_000 };

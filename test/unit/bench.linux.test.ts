@@ -2,12 +2,12 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
+import { programs } from '#test/processes/programs';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { tempFolder } from '#test/tempFolder';
 import { digests, wholeText } from '../bench/answers';
 import { measureGroups, resultRow, withBaseline } from '../bench/main';
 import { measure, TIME, type Side } from '../bench/measure';
-import { programs } from '../support/programs';
-import { requireOrSkip } from '../support/requireOrSkip';
-import { tempFolder } from '../support/tempFolder';
 
 const dir = tempFolder();
 

@@ -3,10 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { CodeLens } from 'vscode-languageserver/node';
-import { runCommand } from '../cli/inProcess';
-import { listOnAnySource, useServer, type Client } from '../lsp/client';
-import { startFakeApiServer, type FakeApiServer, type Handler } from '../support/fakeApiServer';
-import { tempFolder } from '../support/tempFolder';
+import {
+  startFakeApiServer,
+  type FakeApiServer,
+  type Handler,
+} from '#test/apiServer/fakeApiServer';
+import { runCommand } from '#test/processes/inProcess';
+import { listOnAnySource, useServer, type Client } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const pod = (name: string, app: string) => ({
   metadata: { name, namespace: 'shop', resourceVersion: '5', labels: { app } },

@@ -9,8 +9,8 @@ import { systemClock } from '#common/clock';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { CallFailure } from '#engine/sources/demo/failures';
 import { statusLine } from '#lsp/connections/statusLog';
-import { connectTo, useServer } from '../lsp/client';
-import { longDialTimeout } from '../support/longDialTimeout';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
+import { connectTo, useServer } from '#test/processes/lspClient';
 import { keptContext } from './cli/support';
 
 const server = useServer();

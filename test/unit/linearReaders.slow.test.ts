@@ -9,7 +9,7 @@ import type * as Queries from '#selectors/language/query/yamlQueryFile';
 import type * as Report from '#diagnosis/metrics/report';
 import { diagnostic } from '#selectors/language/diagnostics';
 import { ScrapeReader } from '#engine/scrape/scrapeReader';
-import { stepCounter } from '../support/countSteps';
+import { stepCounter } from './support/countSteps';
 
 const repeat = (count: number, part: (i: number) => string): string =>
   Array.from({ length: count }, (_, i) => part(i)).join('');

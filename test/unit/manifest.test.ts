@@ -15,7 +15,7 @@ import { IN_OBJECT, IN_QUERIES } from '../../generate/contributes/conditions';
 import { declaredSettings } from '../../generate/contributes/settings';
 import { collectTexts, Text } from '../../generate/contributes/texts';
 import { commands } from '#protocol/names';
-import { requireOrSkip } from '../support/requireOrSkip';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { connected } from './client/support';
 
 const root = resolve(import.meta.dirname, '../..');

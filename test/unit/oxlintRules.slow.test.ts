@@ -43,6 +43,7 @@ const REJECTED: Source[] = [
   ['server/cli/a.ts', "import { x } from '#lsp/x';"],
   ['server/cli/a.ts', "import { x } from 'vscode-languageserver';"],
   ['server/cli/a.ts', "import { x } from '../../test/support/x';"],
+  ['client/a.ts', "import { x } from '#test/x';"],
   ['server/lsp/a.ts', "import { x } from '#client/x';"],
   ['server/main.ts', "import { x } from '#common/x';"],
   ['server/newcomer/a.ts', "import { x } from '#common/x';"],

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { connect, createServer, type Http2ServerResponse } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { reservePort } from '../support/ports';
-import { startSlowLink } from '../support/slowLink';
+import { reservePort } from '#test/network/ports';
+import { startSlowLink } from '#test/network/slowLink';
 
 const REPLY_BYTES = 100_000;
 

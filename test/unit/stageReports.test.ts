@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { replaceResults, secondTries, unexpectedSkips } from '../support/reports.mjs';
-import { tempFolder } from '../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
+import { replaceResults, secondTries, unexpectedSkips } from '../support/runner/reports.mjs';
 
 const folder = tempFolder();
 

@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { json } from 'node:stream/consumers';
-import type { Certificates } from '../support/certificates';
-import { reservePort } from '../support/ports';
+import type { Certificates } from '#test/network/certificates';
+import { reservePort } from '#test/network/ports';
 
 export const CUSTOM_GROUP = 'home.example.com';
 

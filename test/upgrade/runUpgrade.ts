@@ -4,6 +4,10 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Etcd3 } from 'etcd3';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { startEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { waitFor } from '#test/waitFor';
 import { ApiClient, startApiServer, type ApiAddress } from '../cluster/apiServer';
 import { resourcePath, servedResources, type ServedResource } from '../cluster/discovery';
 import { kubectlOutput } from '../cluster/kubectl';
@@ -15,10 +19,6 @@ import {
   upgradeReleases,
 } from '../cluster/programs.mjs';
 import type { Cluster } from '../cluster/setup';
-import { makeCertificates, type Certificates } from '../support/certificates';
-import { startEtcd } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
-import { waitFor } from '../support/waitFor';
 import {
   CUSTOM_GROUP,
   firstDefinitions,

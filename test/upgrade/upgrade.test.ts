@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { runCommand } from '../cli/inProcess';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { makeCertificates } from '#test/network/certificates';
+import { runCommand } from '#test/processes/inProcess';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { qualified, type ServedResource } from '../cluster/discovery';
 import { kubectl, kubectlOutput } from '../cluster/kubectl';
 import {
@@ -14,9 +17,6 @@ import {
 } from '../cluster/programs.mjs';
 import { startServing } from '../cluster/startServe';
 import { changedColumns } from '../cluster/tables';
-import { makeCertificates } from '../support/certificates';
-import { etcdMissing } from '../support/etcdServer';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { byName, Comparison, KNOWN_DIFFERENCES, nameOf, parseTable, type ByName } from './compare';
 import { CUSTOM_GROUP } from './customKinds';
 import {

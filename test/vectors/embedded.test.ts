@@ -1,6 +1,6 @@
 /** Every case that needs no etcd or runs over the embedded one. */
 import { describe, expect, it } from 'vitest';
-import { embeddedName } from '../support/storeSubjects';
+import { embeddedName } from '#test/lists/storeSubjects';
 import { vectorsDir } from './harness';
 import { defineVectors } from './suite';
 

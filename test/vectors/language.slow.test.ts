@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { isFull } from '../support/testSize';
+import { isFull } from '#test/testSize';
 import { failureText, isOwnDir, loadFiles, vectorsDir, type VectorFile } from './harness';
 import { topicLines } from './language/report';
 import { runForm, type FormRun } from './language/topic';

@@ -6,15 +6,15 @@ import { rangeRequest } from '#engine/etcd/rpc/codecs';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import type { ItemContext, ListHooks, ListItem, ListOptions } from '#engine/store/interfaces';
 import { ListFailedError } from '#engine/store/interfaces';
-import { overriding } from '../support/readerOverride';
+import { overriding } from '#test/etcd/readerOverride';
 import {
   startRecordingProxy,
   type RecordedCall,
   type RecordingProxy,
-} from '../support/recordingProxy';
-import { startSubject, type StoreSubject } from '../support/storeSubjects';
-import { encodeTestObject, testDecoder, type TestObject } from '../support/testObjects';
-import { listOptions, testStore } from '../support/testStore';
+} from '#test/etcd/recordingProxy';
+import { startSubject, type StoreSubject } from '#test/lists/storeSubjects';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { encodeTestObject, testDecoder, type TestObject } from '#test/objects/testObjects';
 import { utf8Of } from './bytes';
 import { UnknownShape, type Columns } from './harness';
 import { columns, has, list, text, textMap } from './read';

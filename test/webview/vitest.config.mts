@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { v8Flags } from '../support/v8Flags.mjs';
+import { v8Flags } from '../support/runner/v8Flags.mjs';
 
 /** The state tests take about as long as all other files together, so they must not start last. */
 class StatesFirst extends BaseSequencer {

@@ -4,15 +4,15 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { CliResult } from '../cli/process';
-import { makeCertificates } from '../support/certificates';
-import { EtcdWriter } from '../support/etcdWriter';
-import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { longDialTimeout } from '../support/longDialTimeout';
-import { connectMcp } from '../support/mcpClient';
-import { saveSnapshot } from '../support/saveSnapshot';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { saveSnapshot } from '#test/backups/saveSnapshot';
+import { EtcdWriter } from '#test/etcd/etcdWriter';
+import { makeCertificates } from '#test/network/certificates';
+import type { CliResult } from '#test/processes/cli';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
+import { connectMcp } from '#test/processes/mcpClient';
+import { tempFolder } from '#test/tempFolder';
 import { line } from '../unit/diagnosis/audit/log/support';
-import { tempFolder } from '../support/tempFolder';
 
 /** A real etcd on Linux, which `run.mjs` starts. */
 const etcd = process.env['WINE_ETCD_URL']!;

@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import type { CompletionList, PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { encodeTokenFields } from '#selectors/language/explainContinueToken';
-import { useServer } from '../lsp/client';
-import { tempFolder } from '../support/tempFolder';
+import { useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 const folder = tempFolder({}, 'Zoë at work ');

@@ -13,9 +13,9 @@ import {
 } from 'node:fs';
 import { join, win32 } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
-import { condaInstall } from '../support/condaInstall.mjs';
-import { makeFolder } from '../support/makeFolder.mjs';
-import { npm } from '../support/npm.mjs';
+import { condaInstall } from '../support/runner/condaInstall.mjs';
+import { makeFolder } from '../support/runner/makeFolder.mjs';
+import { npm } from '../support/runner/npm.mjs';
 
 const NODE_RELEASE = '20.20';
 const COMPILER = 'x86_64-w64-mingw32-gcc';

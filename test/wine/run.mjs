@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { runnerImport } from 'vite';
 import { root } from '../../scripts/setup.mjs';
 import { findEtcd } from '../programs/etcd/binaries.mjs';
-import { startStopwatch, timeLine } from '../support/stopwatch.mjs';
+import { startStopwatch, timeLine } from '../support/runner/stopwatch.mjs';
 import { chosenFiles } from './chosen.mjs';
 import { addPackages, missingPrograms, startMachine } from './machine.mjs';
 
@@ -52,7 +52,7 @@ await run(`npm install --global ${readdirSync(clone).find((name) => name.endsWit
 machine.repairShim('etcd-list');
 
 // A snapshot of the etcd that the stages share would hold all their keys.
-const { module } = await runnerImport(join(root, 'test/support/etcdServer.ts'), { root });
+const { module } = await runnerImport(join(root, 'test/support/etcd/etcdServer.ts'), { root });
 const etcd = await module.startEtcd(ETCD_VERSION);
 try {
   const flags = '--config=test/wine/vitest.config.mts --project=installed --maxWorkers=1';

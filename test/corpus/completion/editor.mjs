@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { createMessageConnection } from 'vscode-jsonrpc/node';
 import { cacheDir } from '../../programs/etcd/binaries.mjs';
-import { makeFolder } from '../../support/makeFolder.mjs';
-import { npm } from '../../support/npm.mjs';
+import { makeFolder } from '../../support/runner/makeFolder.mjs';
+import { npm } from '../../support/runner/npm.mjs';
 import { CURSOR } from './selectors.mjs';
 
 const POLL_MS = 200;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, inject } from 'vitest';
-import { requireOrSkip } from '../../support/requireOrSkip';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findChromium, findCodeServer, newestVSCode, vscodeVersions } from '../codeServers.mjs';
 import type { VSCodeVersion } from '../codeServers.mjs';
 import { CodeServer } from './codeServer';

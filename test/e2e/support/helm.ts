@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { findHelm, newestHelm } from '../../helm/helm.mjs';
-import { requireOrSkip } from '../../support/requireOrSkip';
 import type { Workbench } from './workbench';
 
 const helm = findHelm(newestHelm);

@@ -1,8 +1,8 @@
 /** A real API server on which each team has one namespace, and a user who may read only that. */
 import { join } from 'node:path';
+import { startEtcd } from '#test/etcd/etcdServer';
+import { makeCertificates } from '#test/network/certificates';
 import { ApiClient, startApiServer } from '../../cluster/apiServer';
-import { makeCertificates } from '../../support/certificates';
-import { startEtcd } from '../../support/etcdServer';
 
 export interface Team {
   /** Names its namespace, its user and its context. */

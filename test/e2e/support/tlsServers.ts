@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream';
 import { createServer, type Server } from 'node:tls';
 import { beforeAll } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { issueCertificate, type Identity } from '../../support/x509';
+import { issueCertificate, type Identity } from '#test/network/x509';
 import type { Settings } from './codeServer';
 
 const makeIdentity = (commonName: string, namedCurve: string): Identity => ({

@@ -1,5 +1,5 @@
 import type { Locator } from 'playwright-core';
-import { waitFor } from '../../support/waitFor';
+import { waitFor } from '#test/waitFor';
 import { focusSettled } from './focus';
 
 /** Timeout for conditions. It is generous, because a busy machine is slow. */

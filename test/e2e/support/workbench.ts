@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Page } from 'playwright-core';
+import { killAll } from '#test/processes/processes';
 import type { CodeServer, Folder, FolderOptions } from './codeServer';
-import { killAll } from '../../support/processes';
 import { newestVSCode } from '../codeServers.mjs';
 import { OUR_PAGES } from './focus';
 import { VSCodeWindow } from './vscodeWindow';

@@ -1,10 +1,10 @@
 /** What a small, healthy API server answers. */
 import { pluralOf } from '#common/groupResource';
 import { BUILT_IN } from '#engine/kube/resources/resources';
-import { deployment, namespace, object, pod, service } from '../../support/kubeObjects';
-import type { KubeJson } from '../../support/kubeObjects';
-import { readyzText } from '../../support/readyzText';
-import { requestDump } from '../../support/requestDump';
+import { readyzText } from '#test/apiServer/readyzText';
+import { requestDump } from '#test/apiServer/requestDump';
+import { deployment, namespace, object, pod, service } from '#test/objects/kubeObjects';
+import type { KubeJson } from '#test/objects/kubeObjects';
 
 export const REVISION = 7;
 const VERSION = { major: '1', minor: '34', gitVersion: 'v1.34.3', platform: 'linux/amd64' };

@@ -6,10 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { afterAll, beforeAll } from 'vitest';
-import { kubeconfigText } from '../../support/fakeApiServer';
+import { kubeconfigText } from '#test/apiServer/fakeApiServer';
+import { tempFolder } from '#test/tempFolder';
 import { ContextCluster, refusal, type Reply } from './contextCluster';
 import type { Fault, Requests } from './sweep';
-import { tempFolder } from '../../support/tempFolder';
 
 /** The `timeoutSeconds` of our watches. */
 const WATCH_MS = 300_000;

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { CancellationTokenSource, ResponseError } from 'vscode-jsonrpc/node';
 import type { Failure } from '#protocol/failure';
-import { query, type Client } from '../../lsp/client';
+import { query, type Client } from '#test/processes/lspClient';
 import type { Outcome, Requests } from './sweep';
 
 export type EditorJob = (client: Client) => Promise<Outcome>;

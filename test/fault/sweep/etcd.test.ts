@@ -2,8 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
-import { listOnAnySource, rowsOf, type Client } from '../../lsp/client';
-import { service } from '../../support/kubeObjects';
+import { service } from '#test/objects/kubeObjects';
+import { listOnAnySource, rowsOf, type Client } from '#test/processes/lspClient';
 import {
   auditPage,
   comparePage,

@@ -8,7 +8,7 @@ import {
   pod,
   service,
   type KubeJson,
-} from '../../support/kubeObjects';
+} from '#test/objects/kubeObjects';
 
 const DEFINITIONS = 'apiextensions.k8s.io/customresourcedefinitions';
 const COMPACTION_KEY = utf8('compact_rev_key');

@@ -6,7 +6,7 @@ import { appendFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { buildProgram } from '#cli/args/parse';
-import { seeded } from '../../support/seeded';
+import { seeded } from '#test/seeded';
 
 /** True in the project `sweep`. `npm test` draws a sample. */
 export const isWhole = process.env['SWEEP'] === 'all';

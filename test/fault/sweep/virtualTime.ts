@@ -2,7 +2,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import timers, { setImmediate as nextTurn } from 'node:timers/promises';
 import { vi } from 'vitest';
-import { seeded } from '../../support/seeded';
+import { seeded } from '#test/seeded';
 
 const START = Date.UTC(2027, 0, 1, 12);
 const FAKED = ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] as const;

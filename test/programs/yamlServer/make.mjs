@@ -4,8 +4,8 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getModules } from '../../corpus/modules.mjs';
-import { makeFolder } from '../../support/makeFolder.mjs';
-import { npm } from '../../support/npm.mjs';
+import { makeFolder } from '../../support/runner/makeFolder.mjs';
+import { npm } from '../../support/runner/npm.mjs';
 import {
   findYamlServer,
   kubernetes,

@@ -1,6 +1,6 @@
 /** Generators of shard selectors. */
 import fc from 'fast-check';
-import { END, INVALID, range, SPELLINGS } from '../../support/shards';
+import { END, INVALID, range, SPELLINGS } from '#test/lists/shards';
 import { weighted } from './chance';
 
 const bounds = fc.subarray(['0', '2', '4', '8', 'af', 'cbf29ce484222325', 'e', END], {

@@ -15,7 +15,7 @@ import { wrapText } from '#common/text/wrapText';
 import { REASONS } from '#diagnosis/reasons/reasons';
 import { translateFailure } from '#engine/etcd/translate';
 import { StoreError } from '#engine/store/errors';
-import { longDialTimeout } from '../../support/longDialTimeout';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext, type KeptContext } from './support';
 
 const BACKUP = '--snapshot=samples/shop.db';

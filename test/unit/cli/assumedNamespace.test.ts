@@ -1,7 +1,7 @@
 /** kubectl's command gets a namespace before we know whether its resource has one. */
 import { expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { object, startFakeCluster } from '../../support/fakeCluster';
+import { object, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
 
 async function run(argv: string[], { namespaced = false, input = '' } = {}): Promise<string> {
   const resources = [{ name: 'zones', kind: 'Zone', namespaced }];

@@ -5,8 +5,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const event = (more: object = {}) => ({
   kind: 'Event',

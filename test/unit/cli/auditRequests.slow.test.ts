@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import type { ListedRequest } from '#diagnosis/audit/requests/listRequests';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const START = Date.UTC(2026, 2, 9, 10);
 const SHOP = '/api/v1/namespaces/shop';

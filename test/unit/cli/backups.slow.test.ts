@@ -9,12 +9,12 @@ import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
 import { snapshotNotes } from '#serve/snapshotNotes';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { openSource } from '#engine/sources/openSource';
-import { etcdUsage, resourceUsage } from '../../support/etcdUsage';
-import { openEtcd } from '../../support/followedList';
-import { shopSnapshot } from '../../support/shopSnapshot';
+import { shopSnapshot } from '#test/backups/shopSnapshot';
+import { openEtcd } from '#test/lists/followedList';
+import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
+import { tempFolder } from '#test/tempFolder';
 import { serve } from '../serve/smallServer';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 /** The snapshot of the guides. Its ConfigMap `settings` was changed at the revisions 33 and 34. */
 const shop = shopSnapshot();

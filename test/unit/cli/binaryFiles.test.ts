@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { whyNotText } from '#common/decodedText';
 import { loadEncryptionFile } from '#lsp/connections/connectionConfig';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const folder = tempFolder();
 

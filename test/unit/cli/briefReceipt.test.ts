@@ -7,8 +7,8 @@ import { noticePrinter } from '#cli/notices';
 import { pageChart } from '#cli/pageChart';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { object } from '../../support/fakeCluster';
-import { longDialTimeout } from '../../support/longDialTimeout';
+import { object } from '#test/apiServer/fakeCluster';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';
 
 let etcd: DemoEtcd;

@@ -4,7 +4,7 @@ import type { Context } from '#cli/context';
 import { ClientLog, MAX_KEPT_LISTS } from '#cli/serve/clientLog';
 import { makeStyle } from '#cli/style';
 import { MAX_LIST_GROUPS } from '#serve/limits';
-import { clientList } from '../../support/clientList';
+import { clientList } from '../support/clientList';
 
 function start(plan: Partial<ServePlan> = {}) {
   const lines: string[] = [];

@@ -8,7 +8,7 @@ import { concatBytes, utf8 } from '#common/bytes';
 import type { CallRecord } from '#engine/sources/demo/calls';
 import { CallFailure } from '#engine/sources/demo/failures';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { longDialTimeout } from '../../support/longDialTimeout';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext, type KeptContext } from './support';
 
 let etcd: DemoEtcd;

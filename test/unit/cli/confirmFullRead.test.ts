@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 it.each(['usage --exact', 'resources --storage'])(
   '%s reads no value without a terminal or --yes',

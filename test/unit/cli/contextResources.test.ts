@@ -1,7 +1,7 @@
 /** `resources` on a context whose discovery fails in part, or whose metrics count no objects. */
 import { expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { startFakeCluster } from '../../support/fakeCluster';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
 
 async function resources(failingPath: string) {
   const { kubeconfig } = await startFakeCluster([], {}, ({ pathname }) =>

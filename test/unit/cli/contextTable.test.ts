@@ -1,8 +1,8 @@
 /** What `get` asks a context for, and how it prints each form of reply. */
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { startFakeCluster, type KubeJson, type Override } from '../../support/fakeCluster';
-import { range } from '../../support/shards';
+import { startFakeCluster, type KubeJson, type Override } from '#test/apiServer/fakeCluster';
+import { range } from '#test/lists/shards';
+import { runCommand } from '#test/processes/inProcess';
 
 const metadata = (name: string) => ({
   name,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { runApp } from '#cli/app';
-import { reservePort } from '../../support/ports';
+import { reservePort } from '#test/network/ports';
 import { keptContext } from './support';
 
 it('demo answers a list that arrives during seeding from the seeded cluster', async () => {

@@ -4,8 +4,8 @@ import { runApp } from '#cli/app';
 import { latin1, utf8 } from '#common/bytes';
 import { systemClock } from '#common/clock';
 import { liveHistoryNotes } from '#protocol/history';
-import { longDialTimeout } from '../../support/longDialTimeout';
-import { etcdRefusals, startFakeEtcd } from '../engine/etcd/fakeEtcd';
+import { etcdRefusals, startFakeEtcd } from '#test/etcd/fakeEtcd';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';
 
 /** etcd holds /one and /team1, and refuses the keys below /one. Returns the notes. */

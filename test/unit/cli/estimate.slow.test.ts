@@ -5,7 +5,7 @@ import { systemClock } from '#common/clock';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { pod } from '../lsp/labelIndexes/support';
 import { utf8 } from '#common/bytes';
-import { deadEndpoint } from '../../support/ports';
+import { deadEndpoint } from '#test/network/ports';
 import { keptContext } from './support';
 
 async function run(words: readonly string[]) {

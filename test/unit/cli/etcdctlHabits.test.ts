@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
-import { startFakeCluster } from '../../support/fakeCluster';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
 
 const POD = '/registry/pods/farm/tractor';
 const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'tractor', namespace: 'farm' } };

@@ -1,6 +1,6 @@
 /** Wherever a query takes the flags of `get`, each one works, warns or is refused. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { range } from '../../support/shards';
+import { range } from '#test/lists/shards';
 import { CancellationToken } from 'vscode-languageserver/node';
 import { buildProgram } from '#cli/args/parse';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
@@ -11,7 +11,7 @@ import { ConnectionHolder } from '#lsp/connections/connectionHolder';
 import { createRouter } from '#lsp/router';
 import type { PastedRequest } from '#protocol/queryFiles';
 import { openQueries } from '#selectors/language/openDocument';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 let etcd: DemoEtcd;
 /** The etcd that the queries name. */

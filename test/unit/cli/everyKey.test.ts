@@ -13,7 +13,7 @@ import { etcdSource } from '#engine/sources/etcdSource';
 import type { TotalRecord } from '#engine/store/interfaces';
 import { toListRequest } from '#lsp/lists/query';
 import { defaultQuery } from '#protocol/model';
-import { longDialTimeout } from '../../support/longDialTimeout';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';
 
 const TAILS = ['%2f', '/', '/a', 'a//b', 'a/../b', 'b', '\x90a', '\x90b', '\xef\xbf\xbd', '\xff'];

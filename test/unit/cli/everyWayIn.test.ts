@@ -12,7 +12,7 @@ import { explainToken } from '#selectors/language/explainContinueToken';
 import { tokenAdvice } from '#selectors/language/query/repairToken';
 import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
 import { builtInSelectableFields } from '#selectors/language/selectors/selectableFields';
-import { startFakeCluster } from '../../support/fakeCluster';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
 import { keptContext } from './support';
 
 const SNAPSHOT = `--snapshot=${join(import.meta.dirname, '../../../samples/shop.db')}`;

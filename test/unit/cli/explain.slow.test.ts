@@ -6,7 +6,7 @@ import type { Context } from '#cli/context';
 import { systemClock } from '#common/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { likelyPath, type Explanation } from '#explain/ways/model';
-import { deadEndpoint } from '../../support/ports';
+import { deadEndpoint } from '#test/network/ports';
 import { keptContext } from './support';
 
 async function explainIt(words: readonly string[], extra: Partial<Context> = {}) {

@@ -1,6 +1,6 @@
 /** `explain` claims only what its input shows, and the flags that it advises have an effect. */
 import { expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 interface Printed {
   readonly answer: string;

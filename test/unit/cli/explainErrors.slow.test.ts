@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const EXPIRED = `I0304 08:14:00.000000 1 trace.go:236] Trace[7]: "Reflector ListAndWatch" name:reflector.go:229 (04-Mar-2026 08:00:00.000) (total time: 840000ms):
 Trace[7]: ---"Objects listed" error:The provided continue parameter is too old to display a consistent list result. 840000ms (08:14:00.000)

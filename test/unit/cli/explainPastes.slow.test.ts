@@ -1,7 +1,7 @@
 /** `explain` with what people paste from logs and terminals. */
 import { describe, expect, it } from 'vitest';
 import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const KLOG = 'I0304 08:00:00.000000 1';
 const SERVER = 'https://192.0.2.1:6443';

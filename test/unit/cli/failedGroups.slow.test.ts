@@ -1,8 +1,8 @@
 /** A group whose discovery fails must not pass for one without resources. */
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { useServer } from '../../lsp/client';
-import { object, pod, startFakeCluster } from '../../support/fakeCluster';
+import { object, pod, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { useServer } from '#test/processes/lspClient';
 import { query } from '../client/support';
 
 const server = useServer();

@@ -8,8 +8,8 @@ import { tableWriter } from '#cli/output/table';
 import type { PrintedItem } from '#cli/output/rows';
 import { alignTable } from '#common/text/table';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
-import { startFakeCluster } from '../../support/fakeCluster';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
 
 const metadata = { name: 'a', namespace: 'farm' };
 const pod = { apiVersion: 'v1', kind: 'Pod', metadata };

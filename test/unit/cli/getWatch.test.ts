@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { PATIENT, runningWatch } from './runningWatch';
 
 const PASSWORD = btoa('open sesame');

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { MAX_REPLAYED, type History } from '#protocol/history';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const WRITES_PER_KEY = 100;
 

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import type { CheaperWay, InformerHeap } from '#explain/cost/model';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const folder = tempFolder();
 

@@ -3,8 +3,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
-import { startOldKine } from '../../support/oldKine';
+import { startOldKine } from '#test/etcd/oldKine';
+import { runCommand } from '#test/processes/inProcess';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const keyOf = (name: string) => `/registry/pods/farm/${name}`;

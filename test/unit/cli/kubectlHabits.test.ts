@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildProgram, parseArgs } from '#cli/args/parse';
 import { candidates } from '#cli/completion/candidates';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const options = { env: {}, version: '1.2.3', width: 100 };
 const parse = (line: string) => parseArgs(line.split(' '), options);

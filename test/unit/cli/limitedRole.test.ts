@@ -17,9 +17,9 @@ import { registerExplorer } from '#lsp/explorer';
 import { registerMeasure } from '#lsp/lists/measure';
 import { registerResources } from '#lsp/resources';
 import { defaultQuery } from '#protocol/model';
-import { makeCertificates } from '../../support/certificates';
-import { longDialTimeout } from '../../support/longDialTimeout';
-import { etcdRefusals, startFakeEtcd, type Handlers } from '../engine/etcd/fakeEtcd';
+import { etcdRefusals, startFakeEtcd, type Handlers } from '#test/etcd/fakeEtcd';
+import { makeCertificates } from '#test/network/certificates';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';
 
 const { READ, WRITE, READWRITE } = Permission_Type;

@@ -5,8 +5,8 @@ import { beforeAll, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { findFiles } from '#cli/lint/files';
 import { UnreadableFileError } from '#cli/readText';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const dir = tempFolder();
 const at = (name: string): string => join(dir, name);

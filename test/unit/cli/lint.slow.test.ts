@@ -9,9 +9,9 @@ import { StoppedError } from '#cli/exit';
 import { findFiles } from '#cli/lint/files';
 import { MAX_TEXT_BYTES, readText, UnreadableFileError } from '#cli/readText';
 import { DIAGNOSTICS } from '#selectors/language/rules';
-import { sarifFaults } from '../../support/sarif';
+import { sarifFaults } from '#test/lint/sarif';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext, type KeptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const BAD_VALUE = `apiVersion: v1
 kind: Pod

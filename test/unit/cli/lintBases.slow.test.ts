@@ -2,9 +2,9 @@
 import { symlinkSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, type Files, type LintResult } from '../../support/overlayTrees';
-import { tempFolder } from '../../support/tempFolder';
+import { codes, lint, withOverlay, type Files, type LintResult } from '#test/lint/overlayTrees';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { deployment, object, service } from '../selectors/language/across/support';
 
 const REFUSED = deployment('oven', 'app: oven', 'app: stove');

@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MAX_BUILT_OBJECTS } from '#selectors/language/kustomize/builds';
-import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
+import { codes, lint, withOverlay, type Files } from '#test/lint/overlayTrees';
 
 const OVEN = `apiVersion: apps/v1
 kind: Deployment

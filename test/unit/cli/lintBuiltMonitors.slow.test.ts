@@ -1,9 +1,9 @@
 /** `no-prometheus` and `selects-no-node` for the values that an overlay sets. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
-import { tempFolder } from '../../support/tempFolder';
+import { codes, lint, withOverlay, type Files } from '#test/lint/overlayTrees';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const object = (kind: string, metadata: string, spec = '', version = 'monitoring.coreos.com/v1') =>
   `---\napiVersion: ${version}\nkind: ${kind}\nmetadata: {name: ${metadata}}\nspec: {${spec}}\n`;

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { CLUSTER_LIMITS } from '#selectors/checks/cluster/clusterReader';
 import type { ClusterReport, PlacedDiagnostic } from '#cli/lint/report';
-import { runCommand } from '../../cli/inProcess';
 import {
   applied,
   budget,
@@ -15,8 +14,9 @@ import {
   service,
   startFakeCluster,
   type KubeJson,
-} from '../../support/fakeCluster';
-import { tempFolder } from '../../support/tempFolder';
+} from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 interface Options {
   readonly files?: Record<string, KubeJson[] | string>;

@@ -2,7 +2,6 @@
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { CLUSTER_LIMITS } from '#selectors/checks/cluster/clusterReader';
-import { runCommand } from '../../cli/inProcess';
 import {
   applied,
   deployment,
@@ -11,8 +10,9 @@ import {
   service,
   startFakeCluster,
   type Override,
-} from '../../support/fakeCluster';
-import { tempFolder } from '../../support/tempFolder';
+} from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 it('fails if it may list Namespaces, but nothing in them', async () => {
   const failures = { services: 403, deployments: 403 };

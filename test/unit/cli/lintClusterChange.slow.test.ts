@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { PlacedDiagnostic } from '#cli/lint/report';
-import { runCommand } from '../../cli/inProcess';
 import {
   applied,
   budget,
@@ -15,8 +14,9 @@ import {
   service,
   startFakeCluster,
   type KubeJson,
-} from '../../support/fakeCluster';
-import { tempFolder } from '../../support/tempFolder';
+} from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 async function lint(stored: KubeJson[], written: KubeJson[], failures = {}, store = applied) {
   const namespaces = [namespace('shop', { team: 'sales' }), namespace('ops')];

@@ -5,7 +5,6 @@ import { lintText } from '#cli/lint/text';
 import { makeStyle } from '#cli/style';
 import { sum } from '#common/sum';
 import { diagnostic } from '#selectors/language/diagnostics';
-import { runCommand } from '../../cli/inProcess';
 import {
   budget,
   deployment,
@@ -14,8 +13,9 @@ import {
   service,
   startFakeCluster,
   type KubeJson,
-} from '../../support/fakeCluster';
-import { tempFolder } from '../../support/tempFolder';
+} from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 interface Report {
   selectors: number;

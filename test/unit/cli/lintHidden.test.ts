@@ -3,9 +3,9 @@ import { existsSync, linkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { programWord } from '#common/shellWord';
-import { runCommand, useFolder } from '../../cli/inProcess';
-import { sarifFaults } from '../../support/sarif';
-import { tempFolder } from '../../support/tempFolder';
+import { sarifFaults } from '#test/lint/sarif';
+import { runCommand, useFolder } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const workload = (selector: string): string => `apiVersion: apps/v1
 kind: DaemonSet

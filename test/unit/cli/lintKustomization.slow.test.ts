@@ -1,8 +1,8 @@
 /** `lint` reads a kustomization as Kustomize does, and advises a build only where one may show more. */
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay } from '../../support/overlayTrees';
-import { tempFolder } from '../../support/tempFolder';
+import { codes, lint, withOverlay } from '#test/lint/overlayTrees';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const workload = (kind: string, label = 'bakery', pod = ''): string => `apiVersion: apps/v1
 kind: ${kind}

@@ -1,15 +1,15 @@
 /** `test/cluster/kustomize.test.ts` compares the same cases with their real builds. */
 import { expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
 import {
   BUILD_CASES,
   labelledPeer,
   PEER_CASES,
   RESET_PEER,
   service,
-} from '../../support/overlayCases';
-import { codes, lint, withOverlay } from '../../support/overlayTrees';
-import { tempFolder } from '../../support/tempFolder';
+} from '#test/lint/overlayCases';
+import { codes, lint, withOverlay } from '#test/lint/overlayTrees';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 it.each(BUILD_CASES)('checks and counts %s', async (_, files, expected, count) => {
   const { findings, selectors } = await lint(files);

@@ -8,9 +8,9 @@ import { findSelected } from '#selectors/language/across/checkAcross';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { openDocument } from '#selectors/language/openDocument';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
-import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
-import { tempFolder } from '../../support/tempFolder';
+import { codes, lint, withOverlay, type Files } from '#test/lint/overlayTrees';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 /** Opens one of the files in a workspace of all of them. */
 function inEditor(files: Files, name: string) {

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
+import { tempFolder } from '#test/tempFolder';
 import { event } from '../diagnosis/audit/log/support';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const home = tempFolder();
 

@@ -7,8 +7,8 @@ import { plainRequest } from '#engine/lists/request';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { pageQuery } from '#lsp/lists/query';
 import { defaultQuery } from '#protocol/model';
-import { runCommand } from '../../cli/inProcess';
-import { object, startFakeCluster, type Override } from '../../support/fakeCluster';
+import { object, startFakeCluster, type Override } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
 import { serve } from '../serve/smallServer';
 
 const NOTE = /Kubernetes can lose or repeat rows after the first page.*-n barn/s;

@@ -15,7 +15,7 @@ import { makeStyle } from '#cli/style';
 import { utf8 } from '#common/bytes';
 import { decodeObject } from '#engine/kube/decode/object';
 import { metadataFields } from '#engine/kube/fields/selectableFields';
-import { encodeEnvelope } from '../../support/encode';
+import { encodeEnvelope } from '#test/objects/encode';
 
 const NOW = Date.parse('2026-01-02T00:00:00Z');
 const clock = { now: () => NOW, monotonic: () => 0 };

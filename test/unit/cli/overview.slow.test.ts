@@ -11,11 +11,11 @@ import type { Overview } from '#protocol/overview';
 import { reasonOfCheck } from '#diagnosis/reasons/findReason';
 // Loaded now, so that compiling it does not use up the time limit of a reading.
 import '#engine/sources/apiServer/reportedUsage';
-import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
-import { readyzText } from '../../support/readyzText';
-import { requestDump } from '../../support/requestDump';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { readyzText } from '#test/apiServer/readyzText';
+import { requestDump } from '#test/apiServer/requestDump';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const folder = tempFolder();
 

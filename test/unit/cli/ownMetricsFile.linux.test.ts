@@ -6,7 +6,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { withMetricsFile } from '#cli/ownMetricsFile';
 import { replaceFile } from '#cli/replaceFile';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
-import { tempFolder } from '../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const old = fs.readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
 const metrics = createStoreMetrics();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { withMetricsFile } from '#cli/ownMetricsFile';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
-import { tempFolder } from '../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const own = fs.readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
 const metrics = createStoreMetrics();

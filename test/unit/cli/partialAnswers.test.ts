@@ -1,15 +1,15 @@
 /** A command that lacks part of its input prints what it has, and says what it lacks. */
 import { expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
-import { callTool } from '../../fault/sweep/command';
 import {
   deployment,
   HANG_UP,
   namespace,
   service,
   startFakeCluster,
-} from '../../support/fakeCluster';
-import { deadEndpoint } from '../../support/ports';
+} from '#test/apiServer/fakeCluster';
+import { deadEndpoint } from '#test/network/ports';
+import { runCommand } from '#test/processes/inProcess';
+import { callTool } from '../../fault/sweep/command';
 
 /** Returns the flag for a cluster that answers the paths with these endings with these statuses. */
 async function failing(statuses: Record<string, number>): Promise<string> {

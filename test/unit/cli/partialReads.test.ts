@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8, utf8Lossy } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 // With the real limit, `usage` would send over 5,000 requests.
 vi.mock(import('#engine/lists/targets/discover'), async (importOriginal) => {

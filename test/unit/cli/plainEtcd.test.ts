@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 async function start() {
   const etcd = await startDemoEtcd();

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { folderWith } from '../../helm/support';
 
 const FILES = {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { projectSchema } from '../../../generate/docs/projectSchema';
 import { runApp } from '#cli/app';
 import type { PlacedDiagnostic } from '#cli/lint/report';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import type { Files } from '../../helm/charts';
 import { folderWith } from '../../helm/support';
 import { keptContext } from './support';

@@ -6,11 +6,11 @@ import { runApp } from '#cli/app';
 import type { McpPlan } from '#cli/args/plan';
 import { ToolCall } from '#cli/mcp/toolCall';
 import { systemClock } from '#common/clock';
-import { runCommand } from '../../cli/inProcess';
-import { listOnAnySource, useServer } from '../../lsp/client';
-import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { runCommand } from '#test/processes/inProcess';
+import { listOnAnySource, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 interface Proxy {
   /** The status of a list of Pods, by its form and page. */

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { readText, UnreadableFileError } from '#cli/readText';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 it('waits for the writer of a named pipe', async () => {
   const dir = tempFolder();

@@ -5,9 +5,9 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { listSurprises } from '#engine/notices/listSurprises';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { tarOf, zipOf } from '../diagnosis/audit/log/support';
-import { tempFolder } from '../../support/tempFolder';
 
 const folder = tempFolder();
 

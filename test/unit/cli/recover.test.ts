@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const data = { a: 'yes', b: '010', c: '1e3', d: 'null', e: 'one\n---\ntwo\n\n', f: '2026-01-01' };
 

@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sampleLogStream } from '#engine/sources/demo/sampleAuditLog';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const snapshot = `--snapshot=${join(import.meta.dirname, '../../../samples/shop.db')}`;
 const scrape = join(import.meta.dirname, '../../../samples/after.txt');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeRawUrlBase64 } from '#engine/store/tokens/goBase64';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const TOKEN = encodeRawUrlBase64(
   Buffer.from('{"v":"meta.k8s.io/v1","rv":3,"start":"oven/a\\u0000"}'),

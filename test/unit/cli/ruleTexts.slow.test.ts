@@ -1,8 +1,8 @@
 /** The texts of the rules. `test/helm` checks the examples of charts. */
 import { expect, it } from 'vitest';
 import { RULE_TEXTS } from '#selectors/language/ruleTexts';
-import { runCommand } from '../../cli/inProcess';
-import { checkExample, examples } from '../../support/ruleExamples';
+import { checkExample, examples } from '#test/lint/ruleExamples';
+import { runCommand } from '#test/processes/inProcess';
 
 it('prints the example of each rule in the manual', () => {
   const codes = Object.entries(RULE_TEXTS).flatMap(([code, { example }]) => (example ? code : []));

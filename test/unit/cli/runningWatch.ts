@@ -4,7 +4,7 @@ import { runApp } from '#cli/app';
 import type { Context, Environment } from '#cli/context';
 import { StoppedError } from '#cli/exit';
 import { systemClock } from '#common/clock';
-import { longDialTimeout } from '../../support/longDialTimeout';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';
 
 export const PATIENT = { interval: 5, timeout: 60_000 };

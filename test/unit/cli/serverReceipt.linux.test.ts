@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
-import { CONFIG_VIEW } from '../../support/fakeKubectl';
+import { CONFIG_VIEW } from '#test/apiServer/fakeKubectl';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const folder = tempFolder();
 

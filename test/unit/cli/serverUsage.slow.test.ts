@@ -5,9 +5,9 @@ import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
-import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const NOW_S = 1_800_000_000;
 

@@ -5,8 +5,8 @@ import { builtInTarget } from '#engine/lists/targets/target';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { commandsFor } from '#lsp/lists/queryCommands';
 import { defaultQuery } from '#protocol/model';
-import { runCommand } from '../../cli/inProcess';
-import { END, range } from '../../support/shards';
+import { END, range } from '#test/lists/shards';
+import { runCommand } from '#test/processes/inProcess';
 import { PATIENT, runningWatch } from './runningWatch';
 
 /** The hash of `default` starts with e, and that of `kube-system` with d. */

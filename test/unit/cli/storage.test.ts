@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 it('names the keys that it skips, and only if there are any', async () => {
   const etcd = await startDemoEtcd();

@@ -9,9 +9,9 @@ import { describeError } from '#cli/describeError';
 import { utf8 } from '#common/bytes';
 import { systemClock } from '#common/clock';
 import { connect, type ConnectionConfig } from '#engine/etcd/connect';
-import { runCommand } from '../../cli/inProcess';
-import { makeCertificates, type Certificates } from '../../support/certificates';
-import { startFakeEtcd } from '../engine/etcd/fakeEtcd';
+import { startFakeEtcd } from '#test/etcd/fakeEtcd';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { runCommand } from '#test/processes/inProcess';
 
 describe('a TLS failure', () => {
   let files: Certificates;

@@ -13,11 +13,11 @@ import { NEWEST_VERSION } from '#protocol/kubernetes';
 import { countedRequests, meanEtcdMs } from '#diagnosis/metrics/countedRequests';
 import { overviewReport } from '#diagnosis/overview/overviewReport';
 import { parseShardSelector } from '#engine/kube/selectors/index';
-import { range } from '../../support/shards';
+import { range } from '#test/lists/shards';
 import { shardShare } from '#explain/ways/shards';
 import { describeManifest } from '#engine/sources/describe/describeManifest';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder();
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { startFaultProxy } from '../../support/faultProxy';
+import { startFaultProxy } from '#test/network/faultProxy';
 import { PATIENT, runningWatch } from './runningWatch';
 
 it('names a restored etcd as the reason to list again', async () => {

@@ -9,9 +9,9 @@ import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '#common/webTok
 import { hoverToken } from '#lsp/tokens/tokenHover';
 import { pastedToken } from '#selectors/language/continueTokens';
 import { explainToken } from '#selectors/language/explainContinueToken';
+import { tempFolder } from '#test/tempFolder';
 import { emptyToken, reduceToken } from '../../../webview/panel/tokens/tokenState';
 import { keptContext } from './support';
-import { tempFolder } from '../../support/tempFolder';
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 const encodedAgain = (text: string): string => Buffer.from(text).toString('base64');

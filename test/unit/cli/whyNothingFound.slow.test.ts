@@ -3,7 +3,7 @@ import { runApp } from '#cli/app';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { readStoredIndex } from '#engine/sources/sample/storedIndex';
-import { longDialTimeout } from '../../support/longDialTimeout';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';
 
 vi.mock('#engine/sources/sample/storedIndex', { spy: true });

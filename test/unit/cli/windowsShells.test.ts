@@ -6,8 +6,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseArgs, type Parsed } from '#cli/args/parse';
 import { scriptWord, shellWord } from '#common/shellWord';
 import { whyUnreadable } from '#engine/notices/unreadableFile';
-import { runCommand } from '../../cli/inProcess';
-import { tempFolder } from '../../support/tempFolder';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const parse = (line: string): Parsed =>
   parseArgs(line.split(' '), { env: {}, version: '0', width: 100 });

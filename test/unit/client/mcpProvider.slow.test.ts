@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { registerMcpServer } from '#client/assistant/mcpProvider';
-import { commands, lm, window, workspace } from '../../support/vscode/fake';
+import { commands, lm, window, workspace } from '#test/vscode/fake';
 
 type Definition = Record<'args' | 'env' | 'version', unknown>;
 interface Provider {
@@ -8,7 +8,7 @@ interface Provider {
   resolveMcpServerDefinition: () => Promise<Definition | undefined>;
 }
 
-vi.mock('vscode', () => import('../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 /** Changes the open connection of the provider that was registered last. */
 let connect: (connectionNumber: number) => void;

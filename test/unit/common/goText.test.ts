@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8 } from '#common/bytes';
 import { isGoPrintable } from '#common/goPrintable';
 import { compareUtf8, goJsonString, goJsonStrings, goQuote, utf8Length } from '#common/goText';
-import { runs } from '../../support/testSize';
+import { runs } from '#test/testSize';
 
 const bytes = (...values: number[]) => Uint8Array.from(values);
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Queue } from '#common/queue';
-import { runs } from '../../support/testSize';
+import { runs } from '#test/testSize';
 
 type Step = { readonly push: number } | { readonly shift: number } | 'pop' | 'clear';
 

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isEncryptedKey } from '#client/connections/keyFile';
 import { MAX_FILE_BYTES, readSmallFile } from '#common/smallFile';
-import { tempFolder } from '../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const dir = tempFolder();
 const at = (name: string): string => resolve(dir, name);

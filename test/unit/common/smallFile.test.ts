@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isEncryptedKey } from '#client/connections/keyFile';
 import { MAX_FILE_BYTES, readPieces, readSmallFile } from '#common/smallFile';
-import { tempFolder } from '../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const dir = tempFolder();
 const at = (name: string): string => join(dir, name);

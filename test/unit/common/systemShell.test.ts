@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { makeShim } from '#client/terminal/shim';
 import { programWord } from '#common/shellWord';
-import { hostileWords, ordinaryWords } from '../../support/shellWords';
-import { tempFolder } from '../../support/tempFolder';
+import { hostileWords, ordinaryWords } from '#test/processes/shellWords';
+import { tempFolder } from '#test/tempFolder';
 
 const shell = process.platform === 'win32' ? 'cmd' : 'posix';
 const folder = tempFolder();

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { tempFolder } from '#test/tempFolder';
 import explainedReports from '../../corpus/explained.json';
 import { judge, type Explained } from '../../corpus/explained';
 import { lintModule } from '../../corpus/lintModule';
@@ -8,7 +9,6 @@ import { yamlFilesOf } from '../../corpus/moduleFiles';
 import leftOut from '../../corpus/leftOut.json';
 import { pinnedModules } from '../../corpus/modules.mjs';
 import { isLeftOut, missingPlaces } from '../../corpus/schemas';
-import { tempFolder } from '../../support/tempFolder';
 
 let folder = '';
 

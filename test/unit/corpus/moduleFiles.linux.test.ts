@@ -1,8 +1,8 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { tempFolder } from '#test/tempFolder';
 import { yamlFilesOf } from '../../corpus/moduleFiles';
-import { tempFolder } from '../../support/tempFolder';
 
 it('lists the files of a module without following links', () => {
   const folder = tempFolder();

@@ -5,6 +5,8 @@ import type { AuditFinding } from '#protocol/audit';
 import { chooseEntries } from '#protocol/auditMeasures';
 import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
 import { readLogs } from '#diagnosis/audit/log/readLogs';
+import { seeded } from '#test/seeded';
+import { bySize } from '#test/testSize';
 import {
   amid,
   DEFAULT_AGENT,
@@ -20,8 +22,6 @@ import {
 } from '../../incidents/changes';
 import { INCIDENTS, type Incident } from '../../incidents/incidents';
 import { recordedLog } from '../../incidents/recording';
-import { seeded } from '../../support/seeded';
-import { bySize } from '../../support/testSize';
 import { auditEvents } from './audit/traffic';
 
 async function read(incident: Pick<Incident, 'name'>): Promise<LoggedRequest[]> {

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { tempFolder } from '#test/tempFolder';
 import { thirdPartyNotices } from '../../../generate/notices.mjs';
-import { tempFolder } from '../../support/tempFolder';
 
 const root = tempFolder();
 

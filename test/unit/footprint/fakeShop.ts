@@ -1,5 +1,6 @@
 /** An API server with the shop's objects and roles, and all built-in resources. */
 import { BUILT_IN } from '#engine/kube/resources/resources';
+import { namespace, type KubeJson } from '#test/objects/kubeObjects';
 import {
   ContextCluster,
   json,
@@ -9,7 +10,6 @@ import {
   tokenAt,
   type Reply,
 } from '../../fault/sweep/contextCluster';
-import { namespace, type KubeJson } from '../../support/kubeObjects';
 import { OBJECTS, TENANT_RESOURCES, type Role } from './shop';
 
 const PATH =

@@ -1,6 +1,6 @@
 /** The cluster, its users and their files. The fake and the real API server get the same. */
 import { stringify } from 'yaml';
-import { deployment, namespace, object, service, type KubeJson } from '../../support/kubeObjects';
+import { deployment, namespace, object, service, type KubeJson } from '#test/objects/kubeObjects';
 
 /**
  * The tenant has the role of docs/permissions.md: Pods and Events of `shop`. The viewer has

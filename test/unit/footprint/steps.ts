@@ -6,9 +6,9 @@ import type { TOOLS } from '#cli/mcp/tools';
 import { takeHandle } from '#protocol/handle';
 import type { LspRequest, LspRequests } from '#protocol/lsp';
 import type { ListQuery } from '#protocol/model';
+import { listOnAnySource, query, type Client } from '#test/processes/lspClient';
 import { callTool, startCommand } from '../../fault/sweep/command';
 import { auditPage } from '../../fault/sweep/editorJobs';
-import { listOnAnySource, query, type Client } from '../../lsp/client';
 import { FILES } from './shop';
 
 export interface User {

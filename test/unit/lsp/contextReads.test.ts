@@ -2,10 +2,10 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CodeLens, Hover } from 'vscode-languageserver/node';
 import type { SelectorField } from '#protocol/check';
+import { startFakeCluster, type KubeJson } from '#test/apiServer/fakeCluster';
+import { query, useServer, type StartOptions } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 import { startCommand } from '../../fault/sweep/command';
-import { query, useServer, type StartOptions } from '../../lsp/client';
-import { startFakeCluster, type KubeJson } from '../../support/fakeCluster';
-import { waitFor } from '../../support/waitFor';
 
 const server = useServer();
 afterEach(() => vi.unstubAllEnvs());

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, useServer } from '../../lsp/client';
-import { countTrips, memoryEtcd } from '../../support/countTrips';
+import { connectTo, useServer } from '#test/processes/lspClient';
+import { countTrips, memoryEtcd } from '../support/countTrips';
 
 const server = useServer();
 

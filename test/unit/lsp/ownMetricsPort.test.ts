@@ -4,8 +4,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { MetricsPort } from '#lsp/ownMetricsPort';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
-import { reservePort } from '../../support/ports';
-import { waitFor } from '../../support/waitFor';
+import { reservePort } from '#test/network/ports';
+import { waitFor } from '#test/waitFor';
 
 it('warns once about a port in use, and retries when the port is set again', async () => {
   const port = await reservePort();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { takeHandle, type ConnectionHandle } from '#protocol/handle';
 import { defaultQuery } from '#protocol/model';
-import { useServer } from '../../lsp/client';
+import { useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

@@ -5,12 +5,12 @@ import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { NOT_COUNTED } from '#protocol/usage';
-import { runCommand } from '../../cli/inProcess';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { runCommand } from '#test/processes/inProcess';
+import { useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 import { callTool } from '../../fault/sweep/command';
 import { auditPage, SELECTOR_LOG } from '../../fault/sweep/editorJobs';
-import { useServer } from '../../lsp/client';
-import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
-import { tempFolder } from '../../support/tempFolder';
 
 const server = useServer();
 

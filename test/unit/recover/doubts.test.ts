@@ -6,7 +6,7 @@ import { openSource } from '#engine/sources/openSource';
 import { accountLines } from '#recover/account';
 import type { RecoveryQuery } from '#recover/found';
 import { recover } from '#recover/recover';
-import { stagedCluster } from '../../support/recoveryStates';
+import { stagedCluster } from '#test/backups/recoveryStates';
 
 const WEB = { resource: 'deploy', name: 'web' };
 const DATA = { resource: 'pvc', name: 'data' };

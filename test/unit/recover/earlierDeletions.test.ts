@@ -2,9 +2,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { etcdSource } from '#engine/sources/etcdSource';
-import { openEtcd } from '../../support/followedList';
-import { overriding } from '../../support/readerOverride';
-import { stagedCluster, states } from '../../support/recoveryStates';
+import { stagedCluster, states } from '#test/backups/recoveryStates';
+import { overriding } from '#test/etcd/readerOverride';
+import { openEtcd } from '#test/lists/followedList';
 
 it.each([
   ['names a deletion whose last state etcd sends', true, ['gone']],

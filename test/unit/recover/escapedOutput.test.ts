@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { runCommand } from '../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 it('escapes what is not ASCII in the manifests', async () => {
   const etcd = await startDemoEtcd();

@@ -8,12 +8,12 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { openSource } from '#engine/sources/openSource';
-import { damagedPod } from '../../support/damagedPod';
-import { encodeEnvelope, encodeObjectMeta } from '../../support/encode';
-import { overriding } from '../../support/readerOverride';
-import { stagedCluster, states, testRecoveryStates } from '../../support/recoveryStates';
-import { damagedShop } from '../../support/shopSnapshot';
-import { tempFolder } from '../../support/tempFolder';
+import { stagedCluster, states, testRecoveryStates } from '#test/backups/recoveryStates';
+import { damagedShop } from '#test/backups/shopSnapshot';
+import { overriding } from '#test/etcd/readerOverride';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
+import { tempFolder } from '#test/tempFolder';
+import { damagedPod } from '../support/damagedPod';
 
 async function startEtcd() {
   const etcd = await startDemoEtcd();

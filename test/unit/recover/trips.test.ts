@@ -4,9 +4,9 @@ import { systemClock as clock } from '#common/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { openSource } from '#engine/sources/openSource';
-import { countTrips } from '../../support/countTrips';
-import { overriding } from '../../support/readerOverride';
-import { stagedCluster } from '../../support/recoveryStates';
+import { stagedCluster } from '#test/backups/recoveryStates';
+import { overriding } from '#test/etcd/readerOverride';
+import { countTrips } from '../support/countTrips';
 
 async function startCluster() {
   const demo = await startDemoEtcd();

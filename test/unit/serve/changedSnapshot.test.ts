@@ -3,8 +3,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '#common/clock';
 import { openSource } from '#engine/sources/openSource';
 import { FILE_CHANGED } from '#engine/sources/snapshot/fileChanges';
-import { temporaryFile } from '../../support/savedDemo';
-import { shopSnapshot } from '../../support/shopSnapshot';
+import { temporaryFile } from '#test/backups/savedDemo';
+import { shopSnapshot } from '#test/backups/shopSnapshot';
 import { serve } from './smallServer';
 
 const PODS = '/api/v1/pods?limit=1';

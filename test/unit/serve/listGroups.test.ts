@@ -3,8 +3,8 @@ import type { Receipt } from '#engine/store/interfaces';
 import { listMarks } from '#protocol/serve';
 import { MAX_LIST_GROUPS } from '#serve/limits';
 import { ListGroups, summarizeList } from '#serve/listGroups';
-import { clientList } from '../../support/clientList';
-import { END, range } from '../../support/shards';
+import { END, range } from '#test/lists/shards';
+import { clientList } from '../support/clientList';
 import { serve } from './smallServer';
 
 const MAPS = '/api/v1/configmaps';

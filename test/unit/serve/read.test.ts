@@ -1,13 +1,13 @@
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { END, range } from '../../support/shards';
+import { END, range } from '#test/lists/shards';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { utf8 } from '#common/bytes';
 import { MAX_BODY_BYTES } from '#serve/limits';
-import { damagedPod } from '../../support/damagedPod';
-import { encodeEnvelope, encodeObjectMeta } from '../../support/encode';
-import { openEtcd } from '../../support/followedList';
+import { damagedPod } from '../support/damagedPod';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
+import { openEtcd } from '#test/lists/followedList';
 import { secret, serve, TABLE } from './smallServer';
 
 it('sends bookmarks only to a client that allows them', async () => {

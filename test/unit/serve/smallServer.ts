@@ -10,8 +10,8 @@ import type { ClientList, ServeOptions } from '#serve/model';
 import { startServer } from '#serve/startServer';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { etcdSource } from '#engine/sources/etcdSource';
-import { openEtcd } from '../../support/followedList';
-import { overriding } from '../../support/readerOverride';
+import { overriding } from '#test/etcd/readerOverride';
+import { openEtcd } from '#test/lists/followedList';
 
 export const TABLE = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json' };
 export const METADATA = {

@@ -2,7 +2,7 @@ import { text as readText } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import * as limits from '#serve/limits';
-import { storedPods } from '../../support/storedPods';
+import { storedPods } from '#test/objects/storedPods';
 import { METADATA, names, secret, serve, TABLE } from './smallServer';
 
 const MAPS = '/api/v1/namespaces/shop/configmaps';

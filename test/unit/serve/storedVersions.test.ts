@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ServeOptions } from '#serve/model';
-import { openEtcd } from '../../support/followedList';
+import { openEtcd } from '#test/lists/followedList';
 import { METADATA, names, serve, TABLE } from './smallServer';
 
 describe('built-in objects in several versions', () => {

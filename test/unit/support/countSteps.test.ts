@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type * as counted from './work';
-import { stepCounter } from '../../support/countSteps';
+import { stepCounter } from './countSteps';
 
 const steps = stepCounter<typeof counted>('test/unit/support/work.ts');
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import { reservePort, reservePorts } from '../../support/ports';
+import { reservePort, reservePorts } from '#test/network/ports';
 
 /** Starts a server on the port, or on any port for 0, and stops it again. Returns the port that it had. */
 async function listenBriefly(port: number): Promise<number> {

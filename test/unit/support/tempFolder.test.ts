@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { tempFolder } from '../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 // Vitest runs cleanups in reverse order, so these checks follow the removal.
 it('writes the files, and removes them after the test', () => {

@@ -1,9 +1,9 @@
 import { utf8Lossy } from '#common/bytes';
 import { TransformError } from '#engine/kube/decode/errors';
 import { ListFailedError, type ItemContext, type ListItem } from '#engine/store/interfaces';
-import { subjectNames } from '../../support/storeSubjects';
-import { encodeTestObject, testDecoder } from '../../support/testObjects';
-import { listOptions, testStore } from '../../support/testStore';
+import { subjectNames } from '#test/lists/storeSubjects';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { encodeTestObject, testDecoder } from '#test/objects/testObjects';
 import { integer } from '../bytes';
 import { defineTopic, UnknownShape, type Columns } from '../harness';
 import { columns, flag, text } from '../read';

@@ -5,7 +5,7 @@ import { listReadError } from '#engine/store/reads/readErrors';
 import { StoreError } from '#engine/store/errors';
 import { storageErrorText } from '#engine/store/errorTexts';
 import { ReceiptBuilder } from '#engine/store/receipt/receipt';
-import { scriptedError, scriptedEtcd } from '../../support/scriptedEtcd';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
 import { integer, utf8Of } from '../bytes';
 import { defineTopic, type Columns } from '../harness';
 import { byCall, flag, text } from '../read';

@@ -1,4 +1,4 @@
-import { subjectNames } from '../../support/storeSubjects';
+import { subjectNames } from '#test/lists/storeSubjects';
 import { defineTopic, isColumns, UnknownShape, type Columns } from '../harness';
 import { columns, list, text } from '../read';
 import { closeRig, openRig, Replay, type ReplayRig } from '../replay';

@@ -9,15 +9,15 @@ import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { StoreError } from '#engine/store/errors';
 import { ListFailedError, type Receipt } from '#engine/store/interfaces';
 import { isUnfiltered } from '#engine/store/items/predicate';
-import { overriding } from '../../support/readerOverride';
+import { overriding } from '#test/etcd/readerOverride';
 import {
   scriptedError,
   scriptedEtcd,
   scriptedValue,
   type Script,
   type ScriptStep,
-} from '../../support/scriptedEtcd';
-import { listOptions, testStore, type ListInput } from '../../support/testStore';
+} from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore, type ListInput } from '#test/lists/testStore';
 import { integer, utf8Of } from '../bytes';
 import { defineTopic, UnknownShape, type Columns } from '../harness';
 import { byCall, flag, has, list, text, texts } from '../read';

@@ -2,7 +2,7 @@ import type { Browser, Locator } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { DecodeTokenParams, RevisionCheck } from '#protocol/token';
 import type { ListParams, ListRow } from '#protocol/model';
-import { waitFor, type WaitOptions } from '../../support/waitFor';
+import { waitFor, type WaitOptions } from '#test/waitFor';
 import {
   launch,
   noBrowser,

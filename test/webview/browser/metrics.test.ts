@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { metricsRead } from '#lsp/metrics/readMetrics';
 import { ScrapeReader } from '#engine/scrape/scrapeReader';
 import type { MetricsPageReport } from '#protocol/metrics';
+import { busyLoads, quietLoads, scrapeText } from '#test/reports/sampleScrape';
 import { accessibilityFaults } from '../../e2e/support/axe';
-import { busyLoads, quietLoads, scrapeText } from '../../support/sampleScrape';
 import { applyTheme, launch, noBrowser, root } from '../support/browser';
 import { openReportPage, type ReportPage } from '../support/reportPage';
 import { themes } from '../support/themes';

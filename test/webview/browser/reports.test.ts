@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import * as reports from '#test/reports/sampleReports';
 import { accessibilityFaults } from '../../e2e/support/axe';
 import { applyTheme, launch, noBrowser, root } from '../support/browser';
 import { openReportPage, type ReportPage } from '../support/reportPage';
-import * as reports from '../../support/sampleReports';
 import { themes } from '../support/themes';
 
 const question = { forecast: reports.forecastWithoutStream };

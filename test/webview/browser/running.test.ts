@@ -5,7 +5,7 @@ import { packMessage } from '#client/panel/packMessage';
 import { FailureError, type Failure } from '#protocol/errors';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ListParams, Measure } from '#protocol/model';
-import { waitFor } from '../../support/waitFor';
+import { waitFor } from '#test/waitFor';
 import {
   launch,
   noBrowser,

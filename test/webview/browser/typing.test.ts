@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { defaultQuery } from '#protocol/model';
 import type { EncodeTokenParams } from '#protocol/token';
 import { FailureError } from '#protocol/errors';
+import { waitFor } from '#test/waitFor';
 import { maxSavedText } from '../../../webview/panel/savedState';
-import { waitFor } from '../../support/waitFor';
 import {
   launch,
   noBrowser,

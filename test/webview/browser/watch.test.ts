@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { WatchStep, WatchUpdate } from '#protocol/watch';
-import { waitFor } from '../../support/waitFor';
+import { waitFor } from '#test/waitFor';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
 import * as data from '../support/data';
 import { themes } from '../support/themes';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
 import { describeForecast } from '#explain/compare/describeForecast';
+import * as reports from '#test/reports/sampleReports';
 import { verdictText as diagnosisText } from '../../../webview/doctor/texts';
-import * as reports from '../../support/sampleReports';
 
 const { forecast, estimates, sample, subject, finishedWay, healthy, broken } = reports;
 

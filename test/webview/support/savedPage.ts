@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
 import { readPageFiles, savedPageHtml, type PageData, type PageKind } from '#common/savedPage';
+import { tempFolder } from '#test/tempFolder';
 import { root } from './browser';
-import { tempFolder } from '../../support/tempFolder';
 
 export async function openSavedPage(
   browser: Browser,

@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path';
 import { shellWord } from '#common/shellWord';
 import type { ListQuery } from '#protocol/model';
 import { contextSource, type SourceId } from '#protocol/sources';
-import { kubeconfigText, listen, startFakeApiServer } from '../../../support/fakeApiServer';
-import { deployment, pod } from '../../../support/kubeObjects';
-import { startSavedDemo } from '../../../support/savedDemo';
+import { kubeconfigText, listen, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { startSavedDemo } from '#test/backups/savedDemo';
+import { deployment, pod } from '#test/objects/kubeObjects';
 import { ContextCluster, refusal, type Reply } from '../contextCluster';
 
 export const NAMES = ['etcd', 'backup', 'admin', 'tenant'] as const;

@@ -7,11 +7,11 @@ import { refused } from '#client/lsp/failure';
 import type { EditorAccess } from '#client/queries/access';
 import type { AuditParams, AuditProgress, AuditRequestsParams } from '#protocol/auditPage';
 import { sameSource, type SourceId } from '#protocol/sources';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 import { FakeServer, handle } from '../support';
 
 const mocks = vi.hoisted(() => ({ chooseSource: vi.fn(), saveFile: vi.fn() }));
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 vi.mock('#client/commands/choices', () => mocks);
 vi.mock('#client/common/saveFile', () => mocks);
 vi.mock('#common/savedPage', async (original) => ({

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { openCountingQuery } from '#client/audit/countingQuery';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const request = vi.fn();
 

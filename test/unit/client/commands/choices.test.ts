@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { chooseConnection } from '#client/commands/choices';
-import { commands, pick, window } from '../../../support/vscode/fake';
+import { commands, pick, window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 it('shows the detail of each source and escapes icon syntax', async () => {
   window.showQuickPick.mockImplementation(async (items) => (await items)[1]);

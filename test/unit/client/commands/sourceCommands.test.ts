@@ -3,12 +3,12 @@ import type { Services } from '#client/commands/services';
 import { SourceCommands } from '#client/commands/sourceCommands';
 import { commands } from '#protocol/names';
 import { contextSource } from '#protocol/sources';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 import { connected } from '../support';
 
 const confirmed = vi.hoisted(() => vi.fn());
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 vi.mock('#client/common/notices', () => ({ confirmed }));
 
 const FILE = '/downloads/shop.yaml';

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { LargeReads } from '#client/common/largeReads';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 import { handle } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 it('asks once for each connection and resource, and again after a no', async () => {
   let open = handle;

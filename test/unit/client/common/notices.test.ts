@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as notices from '#client/common/notices';
-import { commands, window } from '../../../support/vscode/fake';
+import { commands, window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const evil = 'There is no object /registry/[x](command:evil) now.';
 const harmless = 'There is no object /registry/[x] (command:evil) now.';

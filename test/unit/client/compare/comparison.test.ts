@@ -4,10 +4,10 @@ import { Emitter } from '#client/common/emitter';
 import { CompareSession } from '#client/compare/compareSession';
 import type { EditorAccess } from '#client/queries/access';
 import type { CompareProgress, CompareReport } from '#protocol/compare';
-import { compared, forecastWithoutStream as forecast } from '../../../support/sampleReports';
+import { compared, forecastWithoutStream as forecast } from '#test/reports/sampleReports';
 import { FakeServer, query } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 type Compare = (runId: string, token: CancellationToken) => unknown;
 

@@ -9,8 +9,8 @@ import { refused } from '#client/lsp/failure';
 import { FailureError } from '#protocol/errors';
 import { defaultSettings, type Settings } from '#protocol/settings';
 import { contextSource, type SourceId } from '#protocol/sources';
+import { tempFolder } from '#test/tempFolder';
 import { connected, FakeMemory, FakeServer } from '../support';
-import { tempFolder } from '../../../support/tempFolder';
 
 const etcd = { kind: 'etcd', id: 'prod' } as const;
 const context = { kind: 'context', id: 'prod' } as const;

@@ -2,9 +2,9 @@ import { expect, it, vi } from 'vitest';
 import type { Connections } from '#client/connections/connections';
 import { DoctorSession } from '#client/doctor/doctorSession';
 import { cancelledFailure } from '#client/lsp/failure';
-import { commands } from '../../../support/vscode/fake';
+import { commands } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 function setup(diagnose: Connections['diagnose']) {
   const post = vi.fn();

@@ -8,7 +8,7 @@ import type { StoredResource } from '#protocol/explorer';
 import type { ConnectionStatus } from '#protocol/status';
 import { connected, FakeServer } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const pods = { resource: 'pods', prefix: '/registry/pods/', keys: 7, namespaced: true };
 

@@ -7,7 +7,7 @@ import { commands } from '#protocol/names';
 import type { ConnectionStatus } from '#protocol/status';
 import { connected } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 vi.mock('#client/explorer/connectionTree', () => ({ ConnectionTree: vi.fn() }));
 vi.mock('#client/explorer/queryTree', () => ({ QueryTree: vi.fn() }));
 vi.mock('#client/explorer/clientListTree', () => ({ ClientListTree: vi.fn() }));

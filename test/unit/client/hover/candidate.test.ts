@@ -4,7 +4,7 @@ import { candidateAt, MAX_HOVERED_LINE_LENGTH, tokenIn } from '#client/hover/can
 import { WEB_TOKEN_WARNING } from '#common/webTokens';
 import { hoverToken, inspectLink } from '#lsp/tokens/tokenHover';
 import { tokenAt } from '#selectors/language/continueTokens';
-import { bySize, runs } from '../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
 
 const encode = (json: string): string => Buffer.from(json).toString('base64url');
 const fields = '"v":"meta.k8s.io/v1","rv":7,"start":"a/b\\u0000"}';

@@ -3,10 +3,10 @@ import { describe, expect, it, vi } from 'vitest';
 import { errorHover } from '#client/hover/errorHover';
 import { TokenHovers } from '#client/hover/hoverProvider';
 import { ADVICE_PAGES } from '#protocol/errorAdvice';
-import { languages, Range } from '../../../support/vscode/fake';
+import { languages, Range } from '#test/vscode/fake';
 import { FakeServer, FakeSource } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const { registerHoverProvider } = languages;
 

@@ -2,9 +2,9 @@ import { expect, it, vi } from 'vitest';
 import { checkWorkspace } from '#client/language/checkWorkspace';
 import type { LspClient } from '#client/lsp/lspClient';
 import type { CheckedWorkspace } from '#protocol/check';
-import { commands, window, workspace } from '../../../support/vscode/fake';
+import { commands, window, workspace } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const coverage = { matched: 0, withFinding: 0, unmatched: 0, formOnly: 0, notChecked: 0 };
 const CLEAN = {

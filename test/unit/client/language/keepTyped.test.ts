@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { Range, type CompletionItem } from 'vscode';
 import { keepTyped } from '#client/language/keepTyped';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 function inserted(insertText: string, preselect = true) {
   const range = new Range(0, 6, 0, 6);

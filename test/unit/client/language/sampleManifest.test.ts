@@ -4,9 +4,9 @@ import { applyEdits } from '#common/sourceText/mappedText';
 import { indexAlone } from '#selectors/language/across/checkAcross';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { runRules } from '#selectors/language/across/runRules';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 function check(text: string) {
   const analysis = new ManifestFile(text).analyze();

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { completesBySchema } from '#client/language/schemaCompletion';
-import { workspace } from '../../../support/vscode/fake';
+import { workspace } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 it.each<[string, object | undefined, unknown, boolean]>([
   ['no extension declares the setting', undefined, undefined, false],

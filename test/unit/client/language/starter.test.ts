@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { startForSelectors } from '#client/language/starter';
-import { fire, workspace } from '../../../support/vscode/fake';
+import { fire, workspace } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 function documentOf(text: string) {
   const lines = text.split('\n');

@@ -17,7 +17,7 @@ interface Made {
 
 const made = vi.hoisted((): Made => ({ errors: [] }));
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 vi.mock('vscode-languageclient/node', () => ({
   CloseAction: { DoNotRestart: 1 },

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { LoginNotifications } from '#client/lsp/loginNotices';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const report = vi.fn();
 const onCancellationRequested = vi.fn<(listener: () => void) => void>();

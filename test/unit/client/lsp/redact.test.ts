@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { redact } from '#client/lsp/redact';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 
 const secret = fc.string({ unit: 'binary', minLength: 6 }).map((text) => `s3cr3t${text}`);
 

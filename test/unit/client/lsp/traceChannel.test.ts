@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { LogOutputChannel } from 'vscode';
 import { TraceChannel } from '#client/lsp/traceChannel';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 it('never throws, whatever is traced', () => {
   const lines: string[] = [];

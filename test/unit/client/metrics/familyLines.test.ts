@@ -6,7 +6,7 @@ import { ROLES } from '#engine/scrape/families';
 import { explainLine } from '#diagnosis/metrics/explainLine';
 import { MAX_HOVER_LINES } from '#protocol/names';
 import { COUNTED_KEYS, MEMBER_METRICS } from '#engine/scrape/storageRoles';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 
 const scrape = readFileSync(join(import.meta.dirname, '../../../cli/scrapes/1.33.txt'), 'utf8');
 

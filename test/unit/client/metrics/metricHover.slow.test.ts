@@ -1,10 +1,10 @@
 import type { Position, TextDocument } from 'vscode';
 import { expect, it, vi } from 'vitest';
 import { MetricHovers } from '#client/metrics/metricHover';
-import { languages } from '../../../support/vscode/fake';
+import { languages } from '#test/vscode/fake';
 import { FakeServer, FakeSource } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const { registerHoverProvider } = languages;
 

@@ -5,7 +5,7 @@ import { CancellationToken } from 'vscode-jsonrpc';
 import { Metrics } from '#client/metrics/metrics';
 import type { ReportSession, ReportTab } from '#client/reports/reportSession';
 import { MAX_PART_LENGTH } from '#protocol/names';
-import { commands, env, pick, window, workspace } from '../../../support/vscode/fake';
+import { commands, env, pick, window, workspace } from '#test/vscode/fake';
 import { FakeServer } from '../support';
 
 const pageKeys = vi.hoisted((): string[] => []);
@@ -26,7 +26,7 @@ vi.mock('#client/reports/reportPages', () => ({
   },
 }));
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const file = (path: string, scheme = 'file') => Uri.from({ scheme, path });
 

@@ -4,10 +4,10 @@ import { cancelledFailure, refused } from '#client/lsp/failure';
 import { MetricsSession, type MetricsSubject } from '#client/metrics/metricsSession';
 import type { MetricsPageReport } from '#protocol/metrics';
 import type { ReportMessage } from '#protocol/report';
-import { commands, env } from '../../../support/vscode/fake';
+import { commands, env } from '#test/vscode/fake';
 import { FakeServer } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const row = (...values: unknown[]) => ({ cells: values.map((value) => ({ value })) });
 const table = {

@@ -3,9 +3,9 @@ import { Emitter } from '#client/common/emitter';
 import type { LspCaller } from '#client/lsp/lspClient';
 import { ClusterProblems } from '#client/objects/clusterProblems';
 import type { StatusStore } from '#client/status/statusStore';
-import { diagnostics, window } from '../../../support/vscode/fake';
+import { diagnostics, window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const CHECKED = {
   objects: 3,

@@ -3,10 +3,10 @@ import { HistoryView } from '#client/objects/historyView';
 import { takeHandle } from '#protocol/handle';
 import type { History } from '#protocol/history';
 import type { ConnectionStatus } from '#protocol/status';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 import { handle } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const treeView = { message: '', reveal: vi.fn() };
 

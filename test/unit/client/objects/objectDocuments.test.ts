@@ -3,10 +3,10 @@ import type { Uri } from 'vscode';
 import { ObjectDocuments } from '#client/objects/objectDocuments';
 import { FailureError } from '#protocol/errors';
 import { defaultQuery } from '#protocol/model';
-import { commands, fire, Range, window, workspace } from '../../../support/vscode/fake';
+import { commands, fire, Range, window, workspace } from '#test/vscode/fake';
 import { connected, FakeServer, FakeSource, handle } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const params = { key: '2f61', revision: '7', resource: 'pods', reveal: false, handle };
 const object = {

@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import { showRecovery } from '#client/objects/showRecovery';
 import type { RecoveryDocument } from '#protocol/historyParams';
-import { pick, window } from '../../../support/vscode/fake';
+import { pick, window } from '#test/vscode/fake';
 import { handle } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const opened = { key: '2f61', revision: 0 };
 

@@ -6,10 +6,10 @@ import { OverviewSession } from '#client/overview/overviewSession';
 import type { Overview, OverviewPageReport, OverviewProgress } from '#protocol/overview';
 import type { ReportMessage } from '#protocol/report';
 import type { UsageReport } from '#protocol/usage';
-import { commands, env } from '../../../support/vscode/fake';
+import { commands, env } from '#test/vscode/fake';
 import { FakeServer, handle } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const source = { kind: 'context', id: 'prod' } as const;
 const advice = [{ text: 'Wait.' }, { text: 'Compact.', commands: ['compact', 'defrag'] }];

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri, WebviewPanel } from 'vscode';
 import { Emitter } from '#client/common/emitter';
 import { ListPanel } from '#client/panel/listPanel';
-import { commands, window } from '../../../support/vscode/fake';
+import { commands, window } from '#test/vscode/fake';
 import { FakeServer, query, type FakeSource, handle } from '../support';
 import { surroundings, untilCancelled } from './setup';
 
@@ -51,7 +51,7 @@ class FakePanel {
   }
 }
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const extension = { path: '' } as unknown as Uri;
 const list = { handle, listId: 'a', query, follow: false, confirmed: false };

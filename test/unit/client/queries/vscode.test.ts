@@ -7,11 +7,11 @@ import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
 import { RunMarks } from '#client/queries/runMarks';
 import { newQueryFile } from '#client/queries/saveQuery';
 import { openQueries } from '#selectors/language/openDocument';
-import { diagnostics, fire, Range, window, workspace } from '../../../support/vscode/fake';
+import { diagnostics, fire, Range, window, workspace } from '#test/vscode/fake';
 import { connected, FakeServer, total } from '../support';
 import { fileOf, request, uri } from './support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 beforeEach(() => {
   workspace.textDocuments = [{ uri: { toString: () => uri }, version: 1 }];

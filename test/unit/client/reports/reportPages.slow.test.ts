@@ -5,9 +5,9 @@ import { subjectFormat } from '#client/metrics/subjectFormat';
 import { ReportPages } from '#client/reports/reportPages';
 import { ReportSession } from '#client/reports/reportSession';
 import { MAX_STORED_LENGTH } from '#client/reports/storedPage';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const context = { context: { kind: 'context', id: 'prod' } } as const;
 const figures = { pods: 3 };

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { SettingsReader } from '#client/settings/settings';
-import { window, workspace } from '../../../support/vscode/fake';
+import { window, workspace } from '#test/vscode/fake';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const log = { warn: vi.fn<(text: string) => void>(), show: vi.fn<() => void>() };
 

@@ -4,10 +4,10 @@ import type { ServerGone } from '#client/lsp/lspClient';
 import { StatusItem } from '#client/status/statusItem';
 import { StatusStore } from '#client/status/statusStore';
 import type { ConnectionStatus } from '#protocol/status';
-import { fire, TabInputWebview, window } from '../../../support/vscode/fake';
+import { fire, TabInputWebview, window } from '#test/vscode/fake';
 import { connected } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const show = vi.fn();
 

@@ -6,10 +6,10 @@ import type { EditorAccess } from '#client/queries/access';
 import { openKubectlTerminal } from '#client/terminal/kubectlTerminal';
 import { defaultQuery } from '#protocol/model';
 import { MAX_CLIENT_LISTS, type ClientRun, type ServeStarted } from '#protocol/serve';
-import { window } from '../../../support/vscode/fake';
+import { window } from '#test/vscode/fake';
 import { connected } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const request = vi.fn<(...given: unknown[]) => Promise<never>>();
 

@@ -3,13 +3,13 @@ import { delimiter, join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { ExtensionContext } from 'vscode';
 import { openTerminal } from '#client/terminal/openTerminal';
-import { env as vscodeEnv, window } from '../../../support/vscode/fake';
+import { tempFolder } from '#test/tempFolder';
+import { env as vscodeEnv, window } from '#test/vscode/fake';
 import { connected, FakeServer } from '../support';
-import { tempFolder } from '../../../support/tempFolder';
 
 const sendText = vi.fn();
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 beforeEach(() => {
   window.createTerminal.mockReturnValue({ show: vi.fn(), sendText });

@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { makeShim } from '#client/terminal/shim';
-import { tempFolder } from '../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 it('runs the program with its arguments untouched', () => {
   const dir = tempFolder();

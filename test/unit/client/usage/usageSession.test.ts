@@ -5,10 +5,10 @@ import { refused } from '#client/lsp/failure';
 import { UsageSession } from '#client/usage/usageSession';
 import type { ReportMessage } from '#protocol/report';
 import type { UsageProgress, UsageReport } from '#protocol/usage';
-import { commands, env, window } from '../../../support/vscode/fake';
+import { commands, env, window } from '#test/vscode/fake';
 import { FakeServer, handle } from '../support';
 
-vi.mock('vscode', () => import('../../../support/vscode/fake'));
+vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const stored = { resource: 'pods', namespace: 'web', name: 'a', bytes: 9 };
 const usage = {

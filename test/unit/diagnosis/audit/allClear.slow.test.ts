@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { systemClock } from '#common/clock';
 import { auditLogs } from '#diagnosis/audit/auditLogs';
 import { gatherFacts } from '#explain/facts/gatherFacts';
+import { bySize } from '#test/testSize';
 import { recordedLog } from '../../../incidents/recording';
-import { bySize } from '../../../support/testSize';
 import { atRest, auditHabits, type Habit } from './traffic';
 
 const lists = (ms: number, query = ''): Habit => ({

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Anonymizer } from '#diagnosis/audit/anonymize';
 import { runApp } from '#cli/app';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from '../../cli/support';
-import { tempFolder } from '../../../support/tempFolder';
 
 describe('Anonymizer', () => {
   it.each([

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
 import { MAX_FIGURES, MAX_TITLE_WORDS } from '#protocol/cardText';
 import { fitTitle } from '#diagnosis/audit/findings/cardWords';
-import { runCommand } from '../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { recordedLog } from '../../../incidents/recording';
 
 const NAMES = readdirSync(dirname(recordedLog({ name: 'idle' }))).map((file) =>

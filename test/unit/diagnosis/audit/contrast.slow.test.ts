@@ -8,10 +8,10 @@ import { TallyRow } from '#diagnosis/audit/count/row';
 import { suffered } from '#diagnosis/audit/count/tally';
 import { failedWebhook } from '#diagnosis/audit/log/forms/answer';
 import { reasonOfAnswer, reasonOfStep } from '#diagnosis/reasons/findReason';
-import { runCommand } from '../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { line, read } from './log/support';
 import { atRest, auditHabits, START, traffic, type Habit } from './traffic';
-import { tempFolder } from '../../../support/tempFolder';
 
 const END = 300;
 const [FROM, TO] = [120, 180];

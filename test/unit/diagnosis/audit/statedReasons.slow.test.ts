@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { systemClock } from '#common/clock';
 import { auditLogs } from '#diagnosis/audit/auditLogs';
 import { gatherFacts } from '#explain/facts/gatherFacts';
-import { runCommand } from '../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const START = Date.UTC(2026, 4, 6, 10);
 const MAPS = '/api/v1/namespaces/shop/configmaps';

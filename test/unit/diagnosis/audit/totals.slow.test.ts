@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
 import { countingQuery } from '#diagnosis/audit/query/countingQuery';
 import { encodeSource, TOTALS_COLUMNS } from '#diagnosis/audit/query/totals';
-import { runCommand } from '../../../cli/inProcess';
-import { tempFolder } from '../../../support/tempFolder';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 type Row = Record<string, string | number>;
 

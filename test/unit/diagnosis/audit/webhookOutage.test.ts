@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
-import { runCommand } from '../../../cli/inProcess';
-import { tempFolder } from '../../../support/tempFolder';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const WEBHOOK = 'defaults.example.com';
 

@@ -6,7 +6,7 @@ import { cacheCancelledError, watchEndedError } from '#engine/store/cache/errors
 import type { StoreErrorCode } from '#engine/store/errors';
 import * as texts from '#engine/store/errorTexts';
 import { watchCancelled } from '#engine/store/watch/watchErrors';
-import { runCommand } from '../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 type Case = readonly [error: Error | string, reason: string];
 

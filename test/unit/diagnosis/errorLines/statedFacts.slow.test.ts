@@ -1,7 +1,7 @@
 /** An answer says what a line states, and no more. */
 import { describe, expect, it } from 'vitest';
 import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
-import { runCommand } from '../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { line, read } from '../audit/log/support';
 
 const KLOG = 'I0304 08:00:00.000000 1';

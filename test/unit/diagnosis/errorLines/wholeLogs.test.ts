@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 
 const START = Date.UTC(2026, 2, 4, 8);
 const EXPIRED = 'watch of *v1.Pod ended with: too old resource version: 5 (9)';

@@ -3,8 +3,8 @@ import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import { reportJson } from '#diagnosis/metrics/reportJson';
 import { rankingOf } from '#diagnosis/metrics/resourceTable';
 import { metricsReport } from '#diagnosis/metrics/report';
-import { busyLoads, scrapeText } from '../../../support/sampleScrape';
-import { expectShortCards } from '../../../support/shortCards';
+import { busyLoads, scrapeText } from '#test/reports/sampleScrape';
+import { expectShortCards } from '../shortCards';
 import { read } from '../../engine/scrape/texts';
 
 const options = { sort: undefined, byServer: false, top: undefined, seconds: 60 };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { RequestCounter, type RequestSample } from '#engine/scrape/requestsInFlight';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { reportJson } from '#diagnosis/metrics/reportJson';
-import { requestDump, type DumpedRequest } from '../../../support/requestDump';
+import { requestDump, type DumpedRequest } from '#test/apiServer/requestDump';
 import {
   buckets,
   DAY,

@@ -6,7 +6,7 @@ import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { serverReport } from '#diagnosis/usage/serverReport';
 import { judgeServer } from '#diagnosis/usage/serverVerdict';
-import { expectShortCards } from '../../../support/shortCards';
+import { expectShortCards } from '../shortCards';
 import { read } from '../../engine/scrape/texts';
 
 const options = { sort: undefined, byServer: false, top: undefined, seconds: undefined };

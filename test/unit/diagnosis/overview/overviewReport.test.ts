@@ -12,8 +12,8 @@ import type { Overview } from '#protocol/overview';
 import { anonymizeReading } from '#diagnosis/overview/anonymizeReading';
 import { accountBars } from '#diagnosis/overview/overviewBars';
 import { overviewReport } from '#diagnosis/overview/overviewReport';
+import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
 import { recordedScrape, type ScrapeName } from '../../../drill/recording';
-import { etcdUsage, resourceUsage } from '../../../support/etcdUsage';
 import { read } from '../../engine/scrape/texts';
 
 const ready: ServerHealth = {

@@ -10,8 +10,8 @@ import type { RewrittenObject } from '#protocol/etcdUsage';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { explainUsage } from '#engine/sources/usage/cause/explainUsage';
-import { overriding } from '../../../support/readerOverride';
-import { expectShortCards } from '../../../support/shortCards';
+import { overriding } from '#test/etcd/readerOverride';
+import { expectShortCards } from '../shortCards';
 
 let etcd: DemoEtcd;
 let reader: EtcdReader;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
-import { etcdUsage, resourceUsage } from '../../../support/etcdUsage';
+import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
 
 const prefix = '/registry/Other/';
 const namespaces = Array.from({ length: 103 }, (_, i) => `n${i}`);

@@ -3,8 +3,8 @@ import type { ServerUsage } from '#engine/scrape/serverUsage';
 import type { EtcdUsage } from '#protocol/etcdUsage';
 import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
 import { judgeServer } from '#diagnosis/usage/serverVerdict';
-import { etcdUsage, resourceUsage } from '../../../support/etcdUsage';
-import { expectShortCards } from '../../../support/shortCards';
+import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
+import { expectShortCards } from '../shortCards';
 
 /** Through a context, a size near the default quota is only a note. */
 const QUOTA = 8 * 1024 ** 3;

@@ -9,8 +9,8 @@ import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import { errorText } from '#engine/etcd/errors';
 import type { ArrivingBytes, CallOptions, ConnectionObserver } from '#engine/etcd/interfaces';
 import { methods } from '#engine/etcd/rpc/methods';
-import { startFaultProxy } from '../../../support/faultProxy';
-import { waitFor } from '../../../support/waitFor';
+import { startFaultProxy } from '#test/network/faultProxy';
+import { waitFor } from '#test/waitFor';
 
 const key = utf8('/a');
 const PIECE_BYTES = 8192;

@@ -15,11 +15,18 @@ import { EtcdError } from '#engine/etcd/errors';
 import { probeRangeStream } from '#engine/etcd/probe';
 import type * as m from '#engine/etcd/rpc/messages';
 import type { TlsConfig } from '#engine/etcd/secureContext';
-import { makeCertificates, type Certificates } from '../../../support/certificates';
-import { startFaultProxy } from '../../../support/faultProxy';
-import { deadEndpoint } from '../../../support/ports';
-import { waitFor } from '../../../support/waitFor';
-import { noHost, etcdRefusals, Refusal, sendLast, startFakeEtcd, type Handlers } from './fakeEtcd';
+import {
+  noHost,
+  etcdRefusals,
+  Refusal,
+  sendLast,
+  startFakeEtcd,
+  type Handlers,
+} from '#test/etcd/fakeEtcd';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { startFaultProxy } from '#test/network/faultProxy';
+import { deadEndpoint } from '#test/network/ports';
+import { waitFor } from '#test/waitFor';
 
 const closers: (() => void)[] = [];
 afterEach(() => {

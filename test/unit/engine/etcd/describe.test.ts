@@ -4,7 +4,7 @@ import { describeEtcdError } from '#engine/etcd/describe';
 import { EtcdError } from '#engine/etcd/errors';
 import { refusedByKine } from '#engine/etcd/kine';
 import { probeRangeStream } from '#engine/etcd/probe';
-import { scriptedEtcd } from '../../../support/scriptedEtcd';
+import { scriptedEtcd } from '#test/etcd/scriptedEtcd';
 
 const endpoint = 'etcd:2379';
 const learner = 'etcdserver: rpc not supported for learner';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findDivergence } from '#engine/etcd/divergence';
 import type { MemberStatus } from '#engine/etcd/interfaces';
-import { scriptedError } from '../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 
 const at = (revision: bigint, applied = 50n, committed = applied, clusterId = 1n) =>
   ({ revision, clusterId, raft: { applied, committed } }) as MemberStatus;

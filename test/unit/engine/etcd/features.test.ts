@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createFeatureChecker } from '#engine/etcd/features';
 import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
-import { scriptedError } from '../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 
 const status = (endpoint: string, version: string): MemberStatus => ({
   endpoint,

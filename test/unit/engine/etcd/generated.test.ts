@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 import { decodedDescriptors } from '../../../../server/engine/etcd/rpc/descriptorPlugin.mjs';
 import { file_rpc } from '#engine/etcd/rpc/generated/rpc_pb';
-import { tempFolder } from '../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const root = resolve(import.meta.dirname, '../../../..');
 const generated = 'server/engine/etcd/rpc/generated';

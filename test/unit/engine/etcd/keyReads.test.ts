@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import type { CallOptions, MemberStatus } from '#engine/etcd/interfaces';
 import { KeyReads } from '#engine/etcd/keyReads';
-import { memoryEtcd } from '../../../support/countTrips';
+import { memoryEtcd } from '../../support/countTrips';
 
 const SHORT: CallOptions = { expectedBytes: 1, ifValuesLoad: { limit: 2, valueBytes: 50 } };
 

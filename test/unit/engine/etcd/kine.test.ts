@@ -5,8 +5,8 @@ import { silentLog } from '#common/log';
 import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import { isReadable, kineRange } from '#engine/etcd/kineRange';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
-import { startOldKine } from '../../../support/oldKine';
-import { etcdRefusals, Refusal, startFakeEtcd } from './fakeEtcd';
+import { etcdRefusals, Refusal, startFakeEtcd } from '#test/etcd/fakeEtcd';
+import { startOldKine } from '#test/etcd/oldKine';
 
 const ends: (() => void)[] = [];
 afterEach(() => {

@@ -6,8 +6,8 @@ import { KeyValueSchema } from '#engine/etcd/rpc/generated/kv_pb';
 import { RangeResponseSchema } from '#engine/etcd/rpc/generated/rpc_pb';
 import type { RangeResponse } from '#engine/etcd/rpc/messages';
 import { readKeyValue, readRangeResponse } from '#engine/etcd/rpc/rangeReader';
-import { plainKeyValue } from '../../../support/plainKeyValue';
-import { bySize } from '../../../support/testSize';
+import { plainKeyValue } from '#test/etcd/plainKeyValue';
+import { bySize } from '#test/testSize';
 
 /** The generated decoder, without the fast path. */
 const generated = codecOf(RangeResponseSchema);

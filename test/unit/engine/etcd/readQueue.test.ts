@@ -3,8 +3,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { connect } from '#engine/etcd/connect';
 import { ReadQueue } from '#engine/etcd/readQueue';
-import { startOldKine } from '../../../support/oldKine';
-import { startFakeEtcd } from './fakeEtcd';
+import { startFakeEtcd } from '#test/etcd/fakeEtcd';
+import { startOldKine } from '#test/etcd/oldKine';
 
 /** How many reads are in flight in each round. */
 async function rounds(sizes: readonly (number | undefined)[]): Promise<number[]> {

@@ -10,9 +10,6 @@ import type { EtcdReader, RangeStreamChunk } from '#engine/etcd/interfaces';
 import { parseEndpoints } from '#engine/etcd/endpoints';
 import type { WireKeyValue } from '#engine/etcd/rpc/messages';
 import { methods } from '#engine/etcd/rpc/methods';
-import { deadEndpoint } from '../../../support/ports';
-import { bySize } from '../../../support/testSize';
-import { waitFor } from '../../../support/waitFor';
 import {
   encodeChunk,
   etcdRefusals,
@@ -22,7 +19,10 @@ import {
   type FakeEtcd,
   type Handlers,
   type StreamCall,
-} from './fakeEtcd';
+} from '#test/etcd/fakeEtcd';
+import { deadEndpoint } from '#test/network/ports';
+import { bySize } from '#test/testSize';
+import { waitFor } from '#test/waitFor';
 
 const closers: (() => void)[] = [];
 afterEach(() => {

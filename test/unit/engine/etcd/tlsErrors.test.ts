@@ -18,9 +18,9 @@ import { translateFailure } from '#engine/etcd/translate';
 import { ContextClient } from '#engine/sources/apiServer/client/contextClient';
 import { examineConnection } from '#engine/sources/doctor/examineConnection';
 import type { DiagnosedConnection } from '#engine/sources/doctor/model';
-import { kubeconfigText, listen } from '../../../support/fakeApiServer';
-import { issueCertificate } from '../../../support/x509';
-import { tempFolder } from '../../../support/tempFolder';
+import { kubeconfigText, listen } from '#test/apiServer/fakeApiServer';
+import { issueCertificate } from '#test/network/x509';
+import { tempFolder } from '#test/tempFolder';
 
 afterEach(() => {
   delete process.versions['electron'];

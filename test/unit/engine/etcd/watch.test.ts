@@ -12,7 +12,7 @@ import {
   type FakeEtcd,
   type Handlers,
   type WatchCall,
-} from './fakeEtcd';
+} from '#test/etcd/fakeEtcd';
 
 const closers: (() => void)[] = [];
 afterEach(() => {

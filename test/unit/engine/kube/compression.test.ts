@@ -5,7 +5,7 @@ import { concatBytes, equalBytes, utf8 } from '#common/bytes';
 import { decompress, decompressIfReadable } from '#engine/kube/compression';
 import { Encryption, readByKey } from '#engine/kube/encryption/encryption';
 import { mayBeSecret } from '#engine/kube/print/secrets';
-import { badFrames, compressed, frame, MAX_INFLATED_BYTES } from '../../../support/compressed';
+import { badFrames, compressed, frame, MAX_INFLATED_BYTES } from '#test/objects/compressed';
 
 const plain = utf8(JSON.stringify({ kind: 'Secret', data: { a: 'b'.repeat(300) } }));
 

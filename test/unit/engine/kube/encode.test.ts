@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { concatBytes, toHex } from '#common/bytes';
 import { openEnvelope } from '#engine/kube/decode/envelope';
 import { WireReader } from '#engine/kube/decode/wire';
-import { encodeEnvelope, encodeObjectMeta } from '../../../support/encode';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
 import { objects, protobufOf } from './fixtures';
 
 function field(number: number, bytes: Uint8Array): Uint8Array {

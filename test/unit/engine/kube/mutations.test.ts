@@ -1,9 +1,9 @@
 /** A short run of `test/referee/mutate.mjs`, without upstream's verdicts. */
 import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
+import { bySize } from '#test/testSize';
 import { samplesWith } from '../../../referee/mutations/samples';
 import { trialOf } from '../../../referee/mutations/trials';
-import { bySize } from '../../../support/testSize';
 import { jsonOf, objects, protobufOf } from './fixtures';
 
 const widget =

@@ -13,7 +13,7 @@ import { metadataFields } from '#engine/kube/fields/selectableFields';
 import { indentedJson } from '#engine/kube/print/json';
 import { MASK, toPrintable } from '#engine/kube/print/printable';
 import { customColumns } from '#engine/kube/columns/customColumns';
-import { encodeEnvelope, encodeObjectMeta } from '../../../support/encode';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
 
 const KEY = '/registry/secrets/web/db';
 const annotations = {

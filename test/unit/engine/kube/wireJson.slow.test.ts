@@ -10,9 +10,9 @@ import { withoutManagedFields } from '#engine/kube/print/managedFields';
 import { planMembers } from '#engine/kube/print/memberPlan';
 import { type PrintOptions, toPrintable } from '#engine/kube/print/printable';
 import { WireJson } from '#engine/kube/print/wireJson';
-import { encodeEnvelope } from '../../../support/encode';
-import { storedPods } from '../../../support/storedPods';
-import { runs } from '../../../support/testSize';
+import { encodeEnvelope } from '#test/objects/encode';
+import { storedPods } from '#test/objects/storedPods';
+import { runs } from '#test/testSize';
 import { objects, protobufOf } from './fixtures';
 
 const printers = new Map<Layout, WireJson>([

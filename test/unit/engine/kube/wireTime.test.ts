@@ -9,8 +9,8 @@ import { printTime, readTimestamp } from '#engine/kube/kinds/times';
 import { TextBuffer, viewOf } from '#engine/kube/print/textBuffer';
 import { WireJson } from '#engine/kube/print/wireJson';
 import { isUsualTime, WireTime } from '#engine/kube/print/wireTime';
-import { encodeEnvelope } from '../../../support/encode';
-import { runs } from '../../../support/testSize';
+import { encodeEnvelope } from '#test/objects/encode';
+import { runs } from '#test/testSize';
 
 const sized = (bytes: Uint8Array): Uint8Array => new BinaryWriter().bytes(bytes).finish();
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { UNSAFE } from '#engine/kube/print/json';
 import { yamlText } from '#engine/kube/print/yaml';
 import { libraryYaml, quotedYaml } from '#engine/kube/print/yamlLibrary';
-import { runs } from '../../../support/testSize';
+import { runs } from '#test/testSize';
 import { objects } from './fixtures';
 import type { JsonValue } from '#engine/kube/decode/jsonValue';
 

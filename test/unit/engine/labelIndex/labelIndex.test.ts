@@ -14,7 +14,7 @@ import {
   type LabelRequirement,
 } from '#engine/kube/selectors/index';
 import { LabelIndexBuilder } from '#engine/labelIndex/labelIndex';
-import { runs } from '../../../support/testSize';
+import { runs } from '#test/testSize';
 import {
   indexOf,
   pods,

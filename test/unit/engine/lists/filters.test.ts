@@ -31,11 +31,11 @@ import { builtInTarget } from '#engine/lists/targets/target';
 import { defaultQuery } from '#protocol/model';
 import { selectionText } from '#protocol/queryText';
 import { isUnfiltered } from '#engine/store/items/predicate';
-import { runCommand } from '../../../cli/inProcess';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { range } from '#test/lists/shards';
+import { storedPods } from '#test/objects/storedPods';
+import { runCommand } from '#test/processes/inProcess';
 import { callTool } from '../../../fault/sweep/command';
-import { startFakeCluster } from '../../../support/fakeCluster';
-import { storedPods } from '../../../support/storedPods';
-import { range } from '../../../support/shards';
 import { faults, found, request } from '../../selectors/language/query/support';
 
 /** Each matches some of `storedPods(60)`. It drops a Pod that the label selector keeps, and one that the search keeps. */

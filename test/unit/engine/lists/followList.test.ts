@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { follow, openEtcd, openForTest } from '../../../support/followedList';
-import { object } from '../../../support/kubeObjects';
-import { startSavedDemo } from '../../../support/savedDemo';
+import { startSavedDemo } from '#test/backups/savedDemo';
+import { follow, openEtcd, openForTest } from '#test/lists/followedList';
+import { object } from '#test/objects/kubeObjects';
 
 const keyOf = (name: string): string => `/registry/configmaps/shop/${name}`;
 const configMap = (name: string, app = 'web'): string =>

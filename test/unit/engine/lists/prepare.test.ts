@@ -3,9 +3,9 @@ import { utf8Lossy } from '#common/bytes';
 import type { ListNotice } from '#engine/lists/notices';
 import { plainRequest, withName, type ListRequest } from '#engine/lists/request';
 import { runList } from '#engine/lists/run';
-import { openEtcd } from '../../../support/followedList';
-import { object } from '../../../support/kubeObjects';
-import { startSavedDemo } from '../../../support/savedDemo';
+import { startSavedDemo } from '#test/backups/savedDemo';
+import { openEtcd } from '#test/lists/followedList';
+import { object } from '#test/objects/kubeObjects';
 
 const configMap = (name: string, namespace: string): string =>
   JSON.stringify(object('v1 ConfigMap', name, undefined, { namespace }));

@@ -4,7 +4,7 @@ import { prefixEnd, utf8 } from '#common/bytes';
 import { sum } from '#common/sum';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { sampleRange, type SampleShape } from '#engine/samples/sampleRange';
-import { countTrips, memoryEtcd } from '../../../support/countTrips';
+import { countTrips, memoryEtcd } from '../../support/countTrips';
 
 const MB = 1_000_000;
 const ZEROS = new Uint8Array(MB);

@@ -8,8 +8,8 @@ import { resolveResource } from '#engine/lists/targets/resolveResource';
 import { chooseSplitKey, findSplitKeys, type RankedKey } from '#engine/samples/samplePlaces';
 import type { SampleShape } from '#engine/samples/sampleRange';
 import { spreadSample } from '#engine/samples/spreadSample';
+import { bySize } from '#test/testSize';
 import { FakeEtcd, pod } from '../../lsp/labelIndexes/support';
-import { bySize } from '../../../support/testSize';
 
 const START = utf8('/registry/pods/');
 const END = prefixEnd(START);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readScrape } from '#engine/scrape/readScrape';
 import { systemClock } from '#common/clock';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 import { DEPLOYMENTS, PODS, textOf } from './texts';
 
 const MEGABYTES = bySize(2, 50);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RequestCounter } from '#engine/scrape/requestsInFlight';
-import { requestDump, type DumpedRequest } from '../../../support/requestDump';
+import { requestDump, type DumpedRequest } from '#test/apiServer/requestDump';
 
 const NOW = Date.UTC(2026, 4, 4);
 

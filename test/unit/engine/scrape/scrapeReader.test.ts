@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ScrapeError } from '#engine/scrape/errors';
 import { ScrapeReader } from '#engine/scrape/scrapeReader';
 import { noListsText } from '#engine/scrape/noListsText';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 import { DEPLOYMENTS, PODS, read, textOf } from './texts';
 
 const whole = textOf('storage', [PODS, DEPLOYMENTS]);

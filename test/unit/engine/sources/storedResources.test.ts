@@ -6,8 +6,8 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import { discoverPrefixes } from '#engine/lists/targets/discover';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { readKeyLevel } from '#engine/sources/keyLevel';
-import { countTrips, memoryEtcd } from '../../../support/countTrips';
-import { scriptedEtcd } from '../../../support/scriptedEtcd';
+import { scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { countTrips, memoryEtcd } from '../../support/countTrips';
 
 const { signal } = new AbortController();
 const DEFINITIONS = 'apiextensions.k8s.io/customresourcedefinitions';

@@ -3,8 +3,8 @@ import { systemClock } from '#common/clock';
 import type { ReadContext } from '#engine/store/reads/chunks';
 import { acceptList } from '#engine/store/list/listRun';
 import { ReceiptBuilder } from '#engine/store/receipt/receipt';
-import { scriptedEtcd, type Script } from '../../../support/scriptedEtcd';
-import { listOptions, testConfig } from '../../../support/testStore';
+import { scriptedEtcd, type Script } from '#test/etcd/scriptedEtcd';
+import { listOptions, testConfig } from '#test/lists/testStore';
 import { fakeEtcd } from '../lists/targets/fakeEtcd';
 
 export function readContext(script: Script): ReadContext {

@@ -5,7 +5,7 @@ import { indexedKeys, measuredKeys } from '#explain/answer/estimateSample';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { doubling } from '#explain/cost/estimatePages';
 import { pagesReading, toEndReading } from '#explain/cost/readings';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 
 type Random = (below: number) => number;
 

@@ -7,7 +7,7 @@ import { pagesReading } from '#explain/cost/readings';
 import { doubling, simulatePages } from '#explain/cost/estimatePages';
 import { at } from '#explain/cost/estimatePlacement';
 import { measuredKeys } from '#explain/answer/estimateSample';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 
 const KEYS = 20_000;
 const PLACES = 50;

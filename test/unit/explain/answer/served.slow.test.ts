@@ -10,14 +10,14 @@ import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { decide } from '#explain/ways/decide';
 import type { Question } from '#explain/ways/decisionTree';
 import { parseRequest } from '#explain/ways/parseRequest';
+import { someOf } from '#test/testSize';
 import {
   CACHED,
   requestsOf,
   versionAnswers,
   type AskedOfCache,
   type VersionAnswers,
-} from '../../../support/versionAnswers';
-import { someOf } from '../../../support/testSize';
+} from '../../support/versionAnswers';
 
 type Run = VersionAnswers['served']['runs'][number];
 type Situation = Pick<Run, 'progress' | 'state'>;

@@ -10,9 +10,9 @@ import {
   scriptedEtcd,
   scriptedValue,
   type ScriptStep,
-} from '../../../support/scriptedEtcd';
-import { listOptions, testStore } from '../../../support/testStore';
-import type { TestObject } from '../../../support/testObjects';
+} from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
+import type { TestObject } from '#test/objects/testObjects';
 
 const total = 1000;
 const names = Array.from(

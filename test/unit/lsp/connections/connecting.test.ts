@@ -3,9 +3,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { LspRequest } from '#protocol/lsp';
 import type { ConnectionStatus } from '#protocol/status';
-import { makeCertificates } from '../../../support/certificates';
-import { deadEndpoint } from '../../../support/ports';
-import { waitFor } from '../../../support/waitFor';
+import { receiptTotal } from '#test/lists/receiptTotal';
+import { makeCertificates } from '#test/network/certificates';
+import { deadEndpoint } from '#test/network/ports';
 import {
   connectTo,
   expectInTenMinutes,
@@ -15,8 +15,8 @@ import {
   statusWhere,
   type Client,
   type StartOptions,
-} from '../../../lsp/client';
-import { receiptTotal } from '../../../support/receiptTotal';
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const clients: Client[] = [];
 

@@ -4,10 +4,10 @@ import { expect, it, vi } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { ImportParams } from '#protocol/connections';
-import { makeCertificates } from '../../../support/certificates';
-import { deadEndpoint } from '../../../support/ports';
-import { refusalOf, useServer } from '../../../lsp/client';
-import { tempFolder } from '../../../support/tempFolder';
+import { makeCertificates } from '#test/network/certificates';
+import { deadEndpoint } from '#test/network/ports';
+import { refusalOf, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 

@@ -4,9 +4,15 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { decodeContinue, encodeContinue } from '#engine/store/tokens/continueToken';
-import { listOnAnySource, query, refusalOf, statusWhere, useServer } from '../../../lsp/client';
-import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
-import { tempFolder } from '../../../support/tempFolder';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import {
+  listOnAnySource,
+  query,
+  refusalOf,
+  statusWhere,
+  useServer,
+} from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 

@@ -5,12 +5,18 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { CANCEL_LOGIN, LOGIN_CHANGED, type LoginState } from '#protocol/contexts';
 import { defaultQuery } from '#protocol/model';
-import { listOnAnySource, refusalOf, rowsOf, statusWhere, useServer } from '../../../lsp/client';
-import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
-import { writeFakeKubectl } from '../../../support/fakeKubectl';
-import { hasEnded } from '../../../support/processes';
-import { waitFor } from '../../../support/waitFor';
-import { tempFolder } from '../../../support/tempFolder';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { writeFakeKubectl } from '#test/apiServer/fakeKubectl';
+import {
+  listOnAnySource,
+  refusalOf,
+  rowsOf,
+  statusWhere,
+  useServer,
+} from '#test/processes/lspClient';
+import { hasEnded } from '#test/processes/processes';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const prod = { context: 'prod' };
 const query = { resource: 'secrets', namespace: 'web', labelSelector: 'a=b', limit: '1' };

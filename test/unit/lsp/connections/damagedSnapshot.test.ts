@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { damagedShop, shopDataFile, shopSnapshot } from '../../../support/shopSnapshot';
-import { list, refusalOf, rowsOf, useServer } from '../../../lsp/client';
-import { tempFolder } from '../../../support/tempFolder';
+import { damagedShop, shopDataFile, shopSnapshot } from '#test/backups/shopSnapshot';
+import { list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 const folder = tempFolder();

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { demoStarter } from '#lsp/connections/demoProcess';
-import { tempFolder } from '../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 /** Runs this script in place of the demo cluster. */
 function start(script: string) {

@@ -3,7 +3,7 @@ import { EtcdError } from '#engine/etcd/errors';
 import type { MemberStatus, RangeReply } from '#engine/etcd/interfaces';
 import { EndpointMonitor } from '#lsp/connections/endpointMonitor';
 import { findChange, type EtcdIdentity } from '#lsp/connections/etcdIdentity';
-import { scriptedError } from '../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 
 const header = { clusterId: 1n, memberId: 2n, revision: 10n };
 const HOUR = 3_600_000;

@@ -6,7 +6,7 @@ import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
 import { EtcdConnection } from '#lsp/connections/etcdConnection';
 import type { MeasuredList } from '#lsp/connections/openConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
-import { scriptedError, scriptedEtcd, type ScriptStep } from '../../../support/scriptedEtcd';
+import { scriptedError, scriptedEtcd, type ScriptStep } from '#test/etcd/scriptedEtcd';
 
 const minute = 60_000;
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { takeHandle } from '#protocol/handle';
-import { list, rowsOf, useServer } from '../../../lsp/client';
+import { list, rowsOf, useServer } from '#test/processes/lspClient';
 import { isBack, isDown, outageRig, takeDown, until, wasDown } from '../../../lsp/outageRig';
 
 const server = useServer();

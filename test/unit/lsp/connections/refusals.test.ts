@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { StatusError } from '#engine/sources/apiServer/client/errors';
 import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
 import { Refusals } from '#engine/sources/apiServer/refusals';
-import { listOnAnySource, useServer } from '../../../lsp/client';
-import { startFakeCluster } from '../../../support/fakeCluster';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { listOnAnySource, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

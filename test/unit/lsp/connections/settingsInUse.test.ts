@@ -8,10 +8,10 @@ import { concatBytes, utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ConnectParams } from '#protocol/model';
 import type { ConnectionSetting } from '#protocol/settings';
-import { connectTo, list, refusalOf, rowsOf, useServer } from '../../../lsp/client';
-import { boltFile, writeElement } from '../../../support/boltWriter';
-import { makeCertificates } from '../../../support/certificates';
-import { startFakeEtcd, type Handlers } from '../../engine/etcd/fakeEtcd';
+import { boltFile, writeElement } from '#test/backups/boltWriter';
+import { startFakeEtcd, type Handlers } from '#test/etcd/fakeEtcd';
+import { makeCertificates } from '#test/network/certificates';
+import { connectTo, list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 
 type Setting = Omit<ConnectionSetting, 'name' | 'endpoints'>;
 type Secrets = Omit<ConnectParams, 'connection'>;

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import { list, refusalOf, rowsOf, useServer } from '../../../lsp/client';
-import { boltFile } from '../../../support/boltWriter';
-import { tempFolder } from '../../../support/tempFolder';
+import { boltFile } from '#test/backups/boltWriter';
+import { list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 const folder = tempFolder();

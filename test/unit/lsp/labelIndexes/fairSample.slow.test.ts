@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '#common/seededRandom';
 import { countRange } from '#common/text/countRange';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
-import { bySize } from '../../../support/testSize';
+import { bySize } from '#test/testSize';
 import { pod, ready, rig } from './support';
 
 type Random = (end: number) => number;

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { EtcdError } from '#engine/etcd/errors';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
-import { scriptedError } from '../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 import { never, putPods, ready, rig } from './support';
 
 const settle = () => new Promise((resolve) => setTimeout(resolve, 20));

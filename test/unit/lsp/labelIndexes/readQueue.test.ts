@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ReadQueue, type Job } from '#lsp/labelIndexes/readQueue';
-import { waitFor } from '../../../support/waitFor';
+import { waitFor } from '#test/waitFor';
 
 /** Jobs that end when the test says so. */
 function jobs() {

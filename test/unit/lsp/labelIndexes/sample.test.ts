@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bySize, runs } from '../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
 import { pod, putPods, ready, rig, type PodGiven, type Rig } from './support';
 
 const TEN = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];

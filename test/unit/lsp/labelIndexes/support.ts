@@ -17,7 +17,7 @@ import { EtcdConnection } from '#lsp/connections/etcdConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { ServerSettings } from '#lsp/settings';
 import { LabelStore } from '#lsp/labelIndexes/labelStore';
-import { scriptedError, scriptedEtcd } from '../../../support/scriptedEtcd';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
 
 export class FakeClock implements Clock {
   private at = 1_000_000;

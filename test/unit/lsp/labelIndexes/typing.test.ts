@@ -2,7 +2,7 @@
 import { expect, it, vi } from 'vitest';
 import { MatchCounts } from '#lsp/language/matchCounts';
 import { selectorLenses } from '#lsp/language/selectorFeatures';
-import { scriptedError } from '../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 import { change, documentOf, inProcessWorker } from '../language/support';
 import { putPods, ready, rig } from './support';
 

@@ -6,12 +6,12 @@ import { AnalysisCache } from '#lsp/language/analysisCache';
 import { MatchCounts } from '#lsp/language/matchCounts';
 import type { DocumentWorker } from '#lsp/language/documentWorker';
 import { DiagnosticsPublisher } from '#lsp/language/diagnosticsPublisher';
+import { someOf } from '#test/testSize';
 import { isColumns, loadFiles, vectorsDir } from '../../../vectors/harness';
 import { FORMS } from '../../../vectors/language/forms';
 import { placeOf, Unwritten } from '../../../vectors/language/pieces';
 import { labelErrorPlace } from '../../../vectors/language/places';
 import { nothingStored } from './support';
-import { someOf } from '../../../support/testSize';
 
 /** The diagnostics that the editor receives, without a delay or a worker thread. */
 async function published(document: TextDocument): Promise<PublishDiagnosticsParams> {

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { MAX_KEYS } from '#selectors/language/across/readers';
-import { bySize } from '../../../support/testSize';
+import { tempFolder } from '#test/tempFolder';
+import { bySize } from '#test/testSize';
 import {
   budget,
   deployment,
@@ -16,7 +17,6 @@ import {
   type Step,
 } from './drawnWorkspace';
 import { EditorSession, writeFile } from './editorSession';
-import { tempFolder } from '../../../support/tempFolder';
 
 const scratch = realpathSync(tempFolder());
 

@@ -10,7 +10,7 @@ import { neededFirst } from '#lsp/language/neededFirst';
 import { WorkspaceFiles } from '#lsp/language/workspaceFiles';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
-import { tempFolder } from '../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const SERVICE =
   'apiVersion: v1\nkind: Service\nmetadata: {name: cart}\nspec: {selector: {app: crat}}\n';

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import type { FromWorker } from '#selectors/language/worker/messages';
 import type { StartThread, ThreadEnd } from '#lsp/language/documentWorker';
 import { startEarly, workerStarter } from '#lsp/language/workerThread';
-import { tempFolder } from '../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const folder = tempFolder();
 

@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { OpenCharts, type ChartParts } from '#lsp/language/openCharts';
 import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspaceFiles';
-import { tempFolder } from '../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 const POD = 'apiVersion: v1\nkind: Pod\n';
 

@@ -2,8 +2,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import type { WatchCacheInfo } from '#protocol/watchCache';
-import { startRecordingProxy, type RecordingProxy } from '../../../support/recordingProxy';
-import { waitFor } from '../../../support/waitFor';
+import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
 import {
   connectTo,
   list,
@@ -13,7 +12,8 @@ import {
   useServer,
   type Client,
   type StartOptions,
-} from '../../../lsp/client';
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

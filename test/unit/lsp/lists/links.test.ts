@@ -4,7 +4,7 @@ import type { LinkName } from '#protocol/links';
 import type { ListQuery } from '#protocol/model';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { connectTo, list, rowsOf, useServer } from '../../../lsp/client';
+import { connectTo, list, rowsOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

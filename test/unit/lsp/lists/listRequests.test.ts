@@ -2,8 +2,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { Gatekeeper } from '../../../support/gatekeeper';
-import { waitFor } from '../../../support/waitFor';
+import { Gatekeeper } from '#test/lint/gatekeeper';
 import {
   connectTo,
   hasGaps,
@@ -11,7 +10,8 @@ import {
   refusalOf,
   startClient,
   type Client,
-} from '../../../lsp/client';
+} from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const pods = 300;
 

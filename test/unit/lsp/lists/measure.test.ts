@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { startRecordingProxy } from '../../../support/recordingProxy';
-import { connectTo, query, refusalOf, useServer } from '../../../lsp/client';
-import { receiptTotal } from '../../../support/receiptTotal';
+import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { receiptTotal } from '#test/lists/receiptTotal';
+import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

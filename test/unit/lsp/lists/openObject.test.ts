@@ -13,7 +13,7 @@ import { createRouter } from '#lsp/router';
 import type { OpenedObject } from '#protocol/model';
 import { parseDefinition } from '#engine/lists/targets/customDefinition';
 import { definitionName } from '#engine/lists/targets/matchDefinitions';
-import { scriptedEtcd } from '../../../support/scriptedEtcd';
+import { scriptedEtcd } from '#test/etcd/scriptedEtcd';
 import { fakeEtcd } from '../../engine/lists/targets/fakeEtcd';
 
 const definitions = readFileSync(

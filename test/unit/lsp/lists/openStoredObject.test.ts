@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { takeHandle } from '#protocol/handle';
 import type { HistorySubject } from '#protocol/historyParams';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { compressed } from '../../../support/compressed';
-import { connectTo, refusalOf, useServer } from '../../../lsp/client';
+import { compressed } from '#test/objects/compressed';
+import { connectTo, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { list, useServer } from '../../../lsp/client';
+import { list, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

@@ -5,9 +5,9 @@ import type { ListQuery } from '#protocol/model';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { QueryFile } from '#selectors/language/query/queryFile';
 import { fileRequestOf } from '#lsp/language/fileQueries';
-import { encodeEnvelope } from '../../../support/encode';
-import { bySize } from '../../../support/testSize';
-import { connectTo, query, refusalOf, startClient, type Client } from '../../../lsp/client';
+import { encodeEnvelope } from '#test/objects/encode';
+import { connectTo, query, refusalOf, startClient, type Client } from '#test/processes/lspClient';
+import { bySize } from '#test/testSize';
 
 const LARGE_LENGTH = bySize(100_000, 5 * 1024 * 1024);
 

@@ -5,8 +5,8 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { copyText, type CopyForm } from '#client/queries/copies';
 import { shellWord } from '#common/shellWord';
 import { takeHandle } from '#protocol/handle';
-import { useServer, type Client } from '../../../lsp/client';
-import { tempFolder } from '../../../support/tempFolder';
+import { useServer, type Client } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
 let kubeconfig = '';

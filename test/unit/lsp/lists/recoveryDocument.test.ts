@@ -4,7 +4,7 @@ import { toHex, utf8 } from '#common/bytes';
 import { takeHandle } from '#protocol/handle';
 import type { RecoverySubject } from '#protocol/historyParams';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, refusalOf, useServer } from '../../../lsp/client';
+import { connectTo, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

@@ -14,12 +14,12 @@ import {
   type QueryCommands,
   type RequestDetails,
 } from '#protocol/model';
+import { scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { receiptTotal } from '#test/lists/receiptTotal';
+import { listOptions, testStore } from '#test/lists/testStore';
 import { keyRangeOf } from '../../../../webview/panel/chart/keyRange';
 import { continuedRun, freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
-import { receiptTotal } from '../../../support/receiptTotal';
-import { scriptedEtcd, scriptedValue } from '../../../support/scriptedEtcd';
-import { listOptions, testStore } from '../../../support/testStore';
 
 const nameAt = (index: number): string => `p${String(index).padStart(3, '0')}`;
 

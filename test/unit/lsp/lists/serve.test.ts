@@ -10,10 +10,10 @@ import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/schema';
 import type { ClientRun, ServeStarted } from '#protocol/serve';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { damagedShop } from '../../../support/shopSnapshot';
-import { waitFor } from '../../../support/waitFor';
-import { connectTo, refusalOf, useServer, type Client } from '../../../lsp/client';
-import { tempFolder } from '../../../support/tempFolder';
+import { damagedShop } from '#test/backups/shopSnapshot';
+import { connectTo, refusalOf, useServer, type Client } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

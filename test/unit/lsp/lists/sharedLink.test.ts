@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { connectTo, query, useServer } from '../../../lsp/client';
+import { connectTo, query, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

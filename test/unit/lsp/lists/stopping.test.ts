@@ -1,8 +1,8 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { waitFor } from '../../../support/waitFor';
-import { connectTo, list, query, refusalOf, useServer } from '../../../lsp/client';
+import { connectTo, list, query, refusalOf, useServer } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

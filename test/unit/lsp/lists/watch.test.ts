@@ -12,7 +12,7 @@ import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { WatchStep, WatchUpdate } from '#protocol/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { EtcdSource } from '#engine/sources/etcdSource';
-import { openEtcd } from '../../../support/followedList';
+import { openEtcd } from '#test/lists/followedList';
 import { query } from '../../client/support';
 
 /** Starts the panel's watch at this revision. Returns a function that fetches the next steps. */

@@ -3,7 +3,7 @@ import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
 import { takeHandle } from '#protocol/handle';
 import type { WatchUpdate } from '#protocol/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, query, refusalOf, useServer } from '../../../lsp/client';
+import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 

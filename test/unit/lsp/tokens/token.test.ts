@@ -3,7 +3,7 @@ import { utf8 } from '#common/bytes';
 import { WEB_TOKEN_WARNING } from '#common/webTokens';
 import { hoverToken } from '#lsp/tokens/tokenHover';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
-import { refusalOf, startClient, type Client } from '../../../lsp/client';
+import { refusalOf, startClient, type Client } from '#test/processes/lspClient';
 
 let client: Client;
 

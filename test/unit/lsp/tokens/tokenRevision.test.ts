@@ -2,8 +2,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import { encodeTokenFields } from '#selectors/language/explainContinueToken';
-import { waitFor } from '../../../support/waitFor';
-import { connectTo, useServer, type Client } from '../../../lsp/client';
+import { connectTo, useServer, type Client } from '#test/processes/lspClient';
+import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 

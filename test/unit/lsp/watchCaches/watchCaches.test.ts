@@ -3,12 +3,12 @@ import type { WatchCache } from '#engine/store/cache/interfaces';
 import { MAX_CACHES, WatchCaches } from '#lsp/watchCaches/watchCaches';
 import { failureOf } from '#lsp/failures';
 import { servedNotes } from '#lsp/lists/list';
-import { waitFor } from '../../../support/waitFor';
-import { cacheRig, knownProgress } from '../../../support/cacheRig';
-import { fakeFeeds, synced, type FakeFeeds } from '../../../support/fakeFeed';
-import { scriptedEtcd } from '../../../support/scriptedEtcd';
-import type { TestObject } from '../../../support/testObjects';
-import { listOptions } from '../../../support/testStore';
+import { scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { cacheRig, knownProgress } from '#test/lists/cacheRig';
+import { listOptions } from '#test/lists/testStore';
+import type { TestObject } from '#test/objects/testObjects';
+import { waitFor } from '#test/waitFor';
+import { fakeFeeds, synced, type FakeFeeds } from '../../support/fakeFeed';
 
 const MiB = 1024 ** 2;
 const never = new AbortController().signal;

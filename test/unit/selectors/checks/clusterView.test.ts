@@ -15,7 +15,7 @@ import {
   pod,
   service,
   type KubeJson,
-} from '../../../support/kubeObjects';
+} from '#test/objects/kubeObjects';
 
 const FILE = '/all.yaml';
 

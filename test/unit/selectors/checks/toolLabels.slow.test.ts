@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { PlacedDiagnostic } from '#cli/lint/report';
-import { runCommand } from '../../../cli/inProcess';
 import {
   applied,
   deployment,
@@ -12,8 +11,9 @@ import {
   service,
   startFakeCluster,
   type KubeJson,
-} from '../../../support/fakeCluster';
-import { tempFolder } from '../../../support/tempFolder';
+} from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const yaml = (all: KubeJson[]) => all.map((each) => stringify(each)).join('---\n');
 

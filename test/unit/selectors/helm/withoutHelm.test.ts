@@ -6,9 +6,9 @@ import { findHelm, rootOf } from '#selectors/helm/find';
 import { allowMissing, rewrite } from '#selectors/helm/rewrite';
 import { valuesFile } from '#selectors/helm/switches';
 import { parseTemplate } from '#selectors/helm/template';
-import { runCommand, useFolder } from '../../../cli/inProcess';
+import { runCommand, useFolder } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { OVEN } from '../../../helm/charts';
-import { tempFolder } from '../../../support/tempFolder';
 
 const root = tempFolder();
 const [workspace, tools] = [join(root, 'workspace'), join(root, 'tools')];

@@ -5,7 +5,7 @@ import type { CodeAction } from '#selectors/language/diagnostics';
 import { openDocument } from '#selectors/language/openDocument';
 import { canonicalRequirement } from '#selectors/language/selectors/contradictions';
 import { applyEdits } from '#common/sourceText/mappedText';
-import { bySize, runs } from '../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
 
 const word = fc.constantFrom('a', 'app', 'tier', 'x.y/z', 'example.com/name', 'b-c');
 const value = fc.constantFrom('web', 'db', '1', 'true', 'v1.2', 'a_b', '');

@@ -21,8 +21,8 @@ import {
 } from '#selectors/language/continueTokens';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import type * as counted from '#selectors/language/continueTokens';
-import { stepCounter } from '../../../support/countSteps';
-import { bySize, runs } from '../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
+import { stepCounter } from '../../support/countSteps';
 
 const prefix = utf8('/registry/pods/');
 const token = encodeContinue(utf8('/registry/pods/web/nginx-1\0'), prefix, 84213n);

@@ -5,7 +5,7 @@ import {
   parseLabelSelector,
   SelectorError,
 } from '#engine/kube/selectors/index';
-import { bySize, runs } from '../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
 import { FORMS, type Form } from '../../../vectors/language/forms';
 import { fieldsIn, labelsIn } from '../../../vectors/language/look';
 import { Unwritten } from '../../../vectors/language/pieces';

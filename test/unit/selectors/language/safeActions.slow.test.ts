@@ -20,12 +20,12 @@ import { AnalysisCache } from '#lsp/language/analysisCache';
 import { codeActions } from '#lsp/language/codeActions';
 import { MatchCounts } from '#lsp/language/matchCounts';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
-import { runCommand } from '../../../cli/inProcess';
+import { type Files } from '#test/lint/overlayTrees';
+import { clusterFlags, examples, STORED } from '#test/lint/ruleExamples';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
+import { bySize } from '#test/testSize';
 import { randomBuild } from '../../../cluster/randomBuilds';
-import { type Files } from '../../../support/overlayTrees';
-import { tempFolder } from '../../../support/tempFolder';
-import { clusterFlags, examples, STORED } from '../../../support/ruleExamples';
-import { bySize } from '../../../support/testSize';
 import { inProcessWorker, storedIn } from '../../lsp/language/support';
 import { indexOf } from './stored/support';
 

@@ -7,6 +7,7 @@ import { FailureError } from '#protocol/errors';
 import { PanelClient, type PanelListeners } from '#protocol/panelRpc';
 import type { ExplainParams } from '#protocol/explain';
 import type { ConnectionStatus } from '#protocol/status';
+import { waitFor } from '#test/waitFor';
 import { Controller } from '../../../../webview/panel/controller';
 import {
   compareWithEstimate,
@@ -17,7 +18,6 @@ import type { SavedState } from '../../../../webview/panel/savedState';
 import { initialState } from '../../../../webview/panel/state';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { Store } from '../../../../webview/panel/store';
-import { waitFor } from '../../../support/waitFor';
 import * as data from '../../support/data';
 import { stubFrames } from '../../support/frames';
 import { ScriptedHost } from '../../support/host';

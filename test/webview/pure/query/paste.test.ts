@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { pastedRequests } from '#test/reports/pastedRequests';
 import { looksLikeMessage, looksLikeRequest } from '../../../../webview/panel/query/paste';
-import { pastedRequests } from '../../../support/pastedRequests';
 
 it.each([
   ...pastedRequests,

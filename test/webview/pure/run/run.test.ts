@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { addTotals } from '#protocol/addTotals';
 import type { ListEvent } from '#protocol/model';
+import { receiptTotal } from '#test/lists/receiptTotal';
 import {
   canResume,
   continuedRun,
@@ -22,7 +23,6 @@ import { initialState, reduce } from '../../../../webview/panel/state';
 import { emptyQuery, setOptions } from '../../../../webview/panel/query/query';
 import { ownReadsText, rowsText, sentenceOf } from '../../../../webview/panel/run/totalsText';
 import * as data from '../../support/data';
-import { receiptTotal } from '../../../support/receiptTotal';
 
 const fresh = (): Run => freshRun('a', emptyQuery, false);
 const event = (seq: number, body: ListEvent['body'], listId = 'a'): ListEvent => ({

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { WatchStep } from '#protocol/watch';
+import { seeded } from '#test/seeded';
 import { arrange, type GridSort } from '../../../../webview/panel/rows/arrange';
 import { RowModel } from '../../../../webview/panel/rows/rowModel';
 import { afterUpdate, noWatch, type WatchState } from '../../../../webview/panel/watch/watchState';
-import { seeded } from '../../../support/seeded';
 import { row, rows } from '../../support/data';
 
 const after = (watch: WatchState, steps: WatchStep[], at = 1, isBehind = false): WatchState =>

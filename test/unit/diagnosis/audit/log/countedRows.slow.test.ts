@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
-import { someOf } from '../../../../support/testSize';
-import { runCommand } from '../../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
+import { someOf } from '#test/testSize';
 
 type Row = Readonly<Record<string, string | number | null>>;
 

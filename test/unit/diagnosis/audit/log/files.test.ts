@@ -6,8 +6,8 @@ import { MAX_ARCHIVE_DEPTH } from '#diagnosis/audit/log/limits';
 import { logWarnings } from '#diagnosis/audit/log/logWarnings';
 import type { LogProgress } from '#diagnosis/audit/log/readLogs';
 import { ReportBuilder } from '#diagnosis/audit/log/reportBuilder';
+import { tempFolder } from '#test/tempFolder';
 import { line, read, readPaths, tarOf, zipOf, type Read } from './support';
-import { tempFolder } from '../../../../support/tempFolder';
 
 const root = tempFolder();
 

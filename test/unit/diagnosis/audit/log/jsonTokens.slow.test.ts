@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { createScanner } from 'jsonc-parser';
 import { expect, it } from 'vitest';
 import { JsonTokens, type JsonToken } from '#diagnosis/audit/log/jsonTokens';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 
 function tokensOf(text: string): JsonToken[] {
   const tokens = new JsonTokens(text, 0);

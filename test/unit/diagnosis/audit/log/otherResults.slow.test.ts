@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { event, line, read, request } from './support';
-import { tempFolder } from '../../../../support/tempFolder';
 
 const KEY = { requestURI: '/api/v1/pods', verb: 'list', userAgent: 'scanner/v1' };
 const NAMES = Object.keys(KEY);

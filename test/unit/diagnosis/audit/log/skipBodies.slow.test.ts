@@ -2,7 +2,7 @@ import { parseJson } from '#common/parseJson';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromLineWithBodies } from '#diagnosis/audit/log/forms/skipBodies';
-import { someOf } from '../../../../support/testSize';
+import { someOf } from '#test/testSize';
 import { event, line, read, request } from './support';
 
 const level = 'RequestResponse';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_DEPTH, MAX_TEXT_LENGTH } from '#diagnosis/audit/log/limits';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
 import { event, line, read, request } from './support';
 
 const events = [event('a'), event('b')];

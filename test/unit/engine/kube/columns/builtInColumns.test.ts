@@ -6,7 +6,7 @@ import { builtInColumns } from '#engine/kube/columns/builtInColumns';
 import { POD_MEMBERS } from '#engine/kube/columns/podColumns';
 import { toPrintable } from '#engine/kube/print/printable';
 import { partialShape, shapeOf, type Shape } from '#engine/kube/kinds/shapes';
-import { storedPods } from '../../../../support/storedPods';
+import { storedPods } from '#test/objects/storedPods';
 
 const NOW = Date.parse('2026-03-01T12:00:00Z');
 

@@ -5,8 +5,8 @@ import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
 import type { MetaInput } from '#engine/kube/encode';
 import { metadataFields } from '#engine/kube/fields/selectableFields';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
-import { encodeEnvelope, encodeObjectMeta } from '../../../../support/encode';
-import { messageField } from './wire';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
+import { messageField } from '#test/objects/wire';
 
 /** The field number of the template in the spec. */
 const templates = { ReplicationController: 3, Job: 6, CronJob: 5 } as const;

@@ -3,8 +3,8 @@ import { Random } from '#engine/sources/demo/seedRandom';
 import { inPlaceOf } from '#engine/kube/decode/wireObject';
 import { decodeObject } from '#engine/kube/decode/object';
 import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
-import { storedPods } from '../../../../support/storedPods';
-import { bySize } from '../../../../support/testSize';
+import { storedPods } from '#test/objects/storedPods';
+import { bySize } from '#test/testSize';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 const item = { apiVersion: 'v1', kind: 'Pod' };

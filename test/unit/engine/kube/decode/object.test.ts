@@ -7,9 +7,9 @@ import { metadataFields, selectableFieldsOf } from '#engine/kube/fields/selectab
 import { concatBytes, utf8 } from '#common/bytes';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import type * as counted from '#engine/kube/decode/object';
-import { stepCounter } from '../../../../support/countSteps';
-import { encodeEnvelope, encodeObjectMeta } from '../../../../support/encode';
-import { bySize, runs } from '../../../../support/testSize';
+import { stepCounter } from '../../../support/countSteps';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
+import { bySize, runs } from '#test/testSize';
 import { damaged, jsonOf, type ObjectFixture, objects, protobufOf } from '../fixtures';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
 

@@ -6,8 +6,8 @@ import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
 import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
 import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
 import { matchesAttributes } from '#engine/store/items/predicate';
-import { storedPods } from '../../../../support/storedPods';
-import { bySize } from '../../../../support/testSize';
+import { storedPods } from '#test/objects/storedPods';
+import { bySize } from '#test/testSize';
 
 const item = { apiVersion: 'v1', kind: 'Pod' };
 const selectable = selectableFieldsOf({ group: '', resource: 'pods' }, true);

@@ -11,9 +11,9 @@ import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
 import { findResource } from '#engine/kube/resources/resources';
 import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
 import { matchesAttributes } from '#engine/store/items/predicate';
-import { encodeEnvelope, encodeObjectMeta } from '../../../../support/encode';
-import { bySize } from '../../../../support/testSize';
-import { messageField, varintField } from './wire';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
+import { messageField, varintField } from '#test/objects/wire';
+import { bySize } from '#test/testSize';
 
 const words = ['', 'a', 'b', 'Always', '10.0.0.1'];
 const values = [...words, 'true', 'false', '0', '300', '-1'];

@@ -8,11 +8,11 @@ import { WireLabels } from '#engine/kube/decode/wireObject';
 import { UNSURE } from '#engine/kube/kinds/scanLayout';
 import { markingScanner, scannerOf } from '#engine/kube/kinds/wireScan';
 import { checkedShape } from '#engine/kube/kinds/wireTable';
-import { storedPods } from '../../../../support/storedPods';
+import { storedPods } from '#test/objects/storedPods';
 import { openEnvelope } from '#engine/kube/decode/envelope';
 import { Random } from '#engine/sources/demo/seedRandom';
-import { bySize } from '../../../../support/testSize';
-import { messageField } from './wire';
+import { bySize } from '#test/testSize';
+import { messageField } from '#test/objects/wire';
 
 const [entry] = storedPods(1);
 const pod = (): Uint8Array => Uint8Array.from(openEnvelope(entry![1]).raw);

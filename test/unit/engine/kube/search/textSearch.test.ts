@@ -11,9 +11,9 @@ import { toPrintable } from '#engine/kube/print/printable';
 import { StoredText } from '#engine/kube/search/storedText';
 import { TextSearch } from '#engine/kube/search/textSearch';
 import { objectDecoder } from '#engine/store/items/objectDecoder';
-import { encodeEnvelope } from '../../../../support/encode';
-import { storedPods } from '../../../../support/storedPods';
-import { runs } from '../../../../support/testSize';
+import { encodeEnvelope } from '#test/objects/encode';
+import { storedPods } from '#test/objects/storedPods';
+import { runs } from '#test/testSize';
 import { jsonOf, objects, protobufOf } from '../fixtures';
 
 const KEY = utf8('/registry/things/web/a');

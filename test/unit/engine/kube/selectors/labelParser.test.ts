@@ -8,8 +8,8 @@ import {
   SelectorError,
 } from '#engine/kube/selectors/index';
 import type * as counted from '#engine/kube/selectors/index';
-import { stepCounter } from '../../../../support/countSteps';
-import { bySize, runs } from '../../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
+import { stepCounter } from '../../../support/countSteps';
 
 const steps = stepCounter<typeof counted>('server/engine/kube/selectors/index.ts');
 

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { attributesOf, decodeObject } from '#engine/kube/decode/object';
 import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
 import { parseShardSelector, SelectorError } from '#engine/kube/selectors/index';
-import { encodeEnvelope } from '../../../../support/encode';
-import { BAD_SYNTAX, INVALID, range, SPELLINGS } from '../../../../support/shards';
+import { BAD_SYNTAX, INVALID, range, SPELLINGS } from '#test/lists/shards';
+import { encodeEnvelope } from '#test/objects/encode';
 
 const HALF = range('0', '8');
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { hasDefaultLabels } from '#engine/kube/decode/defaults';
 import { BUILT_IN, findResource, itemTypeOf } from '#engine/kube/resources/resources';
 import { builtInTarget } from '#engine/lists/targets/target';
-import { storedPods } from '../../../../support/storedPods';
+import { storedPods } from '#test/objects/storedPods';
 
 const decoderOf = (name: string, readsFields = false) => {
   const found = findResource(name);

@@ -3,7 +3,7 @@ import { utf8, utf8Lossy } from '#common/bytes';
 import { EtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
 import { checkTokenOnEtcd, describeTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
-import { scriptedError } from '../../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 import { fakeEtcd, lookup } from './fakeEtcd';
 
 /** An empty etcd that refuses reads below `denied`. */

@@ -3,7 +3,7 @@ import { systemClock as clock } from '#common/clock';
 import { readScrape } from '#engine/scrape/readScrape';
 import type { GetPath } from '#engine/sources/apiServer/client/kubectl';
 import { scrapeServers } from '#engine/sources/apiServer/scrapeServers';
-import { requestDump } from '../../../../support/requestDump';
+import { requestDump } from '#test/apiServer/requestDump';
 
 it('leaves out the samples of a server whose counters are left out', async () => {
   let isGone = false;

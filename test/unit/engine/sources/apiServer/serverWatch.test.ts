@@ -9,11 +9,11 @@ import {
   KubeconfigGoneError,
 } from '#engine/sources/apiServer/client/errors';
 import { API_SERVER_PING_MS } from '#engine/store/watch/watchHangs';
-import { kubeconfigText, startFakeApiServer } from '../../../../support/fakeApiServer';
-import { follow, limit, openContext } from '../../../../support/followedList';
-import { object } from '../../../../support/kubeObjects';
-import { waitFor } from '../../../../support/waitFor';
-import { tempFolder } from '../../../../support/tempFolder';
+import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { follow, limit, openContext } from '#test/lists/followedList';
+import { object } from '#test/objects/kubeObjects';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 const configMap = (revision: number) =>
   object('v1 ConfigMap', 'a', undefined, { resourceVersion: `${revision}` });

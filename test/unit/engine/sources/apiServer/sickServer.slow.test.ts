@@ -7,8 +7,8 @@ import { ClusterError, StatusError } from '#engine/sources/apiServer/client/erro
 import type { GetPath } from '#engine/sources/apiServer/client/kubectl';
 import { scrapeServers } from '#engine/sources/apiServer/scrapeServers';
 import { pause } from '#engine/sources/apiServer/timers';
-import { readyzText } from '../../../../support/readyzText';
-import { requestDump, type DumpedRequest } from '../../../../support/requestDump';
+import { readyzText } from '#test/apiServer/readyzText';
+import { requestDump, type DumpedRequest } from '#test/apiServer/requestDump';
 
 const START = Date.UTC(2026, 4, 4, 12);
 const clock = { now: () => Date.now(), monotonic: () => Date.now() };

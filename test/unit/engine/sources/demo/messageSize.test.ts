@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rangeResponseSize } from '#engine/sources/demo/messageSize';
 import { rangeResponse } from '#engine/etcd/rpc/codecs';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';
 
 describe('rangeResponseSize', () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { compareBytes, toHex, utf8 } from '#common/bytes';
 import { MvccStore, rangeEndOf } from '#engine/sources/demo/mvcc';
 import type { RangeQuery } from '#engine/sources/demo/mvcc';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 
 const compactedText = 'etcdserver: mvcc: required revision has been compacted';
 const futureText = 'etcdserver: mvcc: required revision is a future revision';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeRangeResponse, encodeRangeStreamResponse } from '#engine/sources/demo/rangeEncoding';
 import { rangeResponse, rangeStreamResponse } from '#engine/etcd/rpc/codecs';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';
 
 describe('the encoding of range replies', () => {

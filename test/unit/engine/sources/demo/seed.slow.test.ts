@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '#common/bytes';
 import { MvccStore } from '#engine/sources/demo/mvcc';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
 
 function rows(store: MvccStore, prefix: string) {
   const key = utf8(`/registry/${prefix}`);

@@ -6,10 +6,10 @@ import type { DemoEtcd, DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import * as kv from '#engine/etcd/rpc/codecs';
 import { methods } from '#engine/etcd/rpc/methods';
 import { RangeRequest_SortOrder as SortOrder } from '#engine/etcd/rpc/generated/rpc_pb';
-import { RawEtcd } from '../../../../support/rawEtcd';
-import { waitFor } from '../../../../support/waitFor';
+import { RawEtcd } from '#test/etcd/rawEtcd';
+import { bySize } from '#test/testSize';
+import { waitFor } from '#test/waitFor';
 import { loadFiles, vectorsDir } from '../../../../vectors/harness';
-import { bySize } from '../../../../support/testSize';
 
 const open: { etcd: DemoEtcd; client: RawEtcd }[] = [];
 

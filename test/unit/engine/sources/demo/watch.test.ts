@@ -6,8 +6,8 @@ import type { WatchResponse } from '#engine/etcd/rpc/messages';
 import { methods } from '#engine/etcd/rpc/methods';
 import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
 import { WatchCreateRequest_FilterType as FilterType } from '#engine/etcd/rpc/generated/rpc_pb';
-import { RawEtcd } from '../../../../support/rawEtcd';
-import type { RawWatch } from '../../../../support/rawEtcd';
+import { RawEtcd } from '#test/etcd/rawEtcd';
+import type { RawWatch } from '#test/etcd/rawEtcd';
 
 let etcd: DemoEtcd;
 let client: RawEtcd;

@@ -12,9 +12,9 @@ import type { DiagnosedEndpoint } from '#protocol/connections';
 import { examineConnection } from '#engine/sources/doctor/examineConnection';
 import type { DiagnosedConnection } from '#engine/sources/doctor/model';
 import { connect } from '#engine/etcd/connect';
-import { makeCertificates, type Certificates } from '../../../../support/certificates';
-import { deadEndpoint } from '../../../../support/ports';
-import { etcdRefusals, startFakeEtcd, type Handlers } from '../../etcd/fakeEtcd';
+import { etcdRefusals, startFakeEtcd, type Handlers } from '#test/etcd/fakeEtcd';
+import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { deadEndpoint } from '#test/network/ports';
 
 const closers: (() => void)[] = [];
 afterEach(() => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import type { EtcdErrorCode } from '#engine/etcd/errors';
 import { PastReader } from '#engine/sources/history/pastReader';
-import { scriptedError } from '../../../../support/scriptedEtcd';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
 
 /** The latest revision is 100, and a read before 40 fails with this code. */
 function findWindow(code: EtcdErrorCode) {

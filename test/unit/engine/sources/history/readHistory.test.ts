@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { History } from '#protocol/history';
-import { runCommand } from '../../../../cli/inProcess';
-import { startSavedDemo } from '../../../../support/savedDemo';
+import { startSavedDemo } from '#test/backups/savedDemo';
+import { runCommand } from '#test/processes/inProcess';
 
 const MAPS = '/registry/configmaps/';
 

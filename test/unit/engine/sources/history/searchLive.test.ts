@@ -5,11 +5,11 @@ import type { MemberStatus } from '#engine/etcd/interfaces';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { Search } from '#engine/sources/history/search';
 import { PROGRESS_DEADLINE_MS, searchLive } from '#engine/sources/history/searchLive';
-import { waitFor } from '../../../../support/waitFor';
-import { openEtcd } from '../../../../support/followedList';
-import { overriding } from '../../../../support/readerOverride';
-import { scriptedError, scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
-import { batch, modified, progress, scriptedWatches } from '../../../../support/scriptedWatch';
+import { overriding } from '#test/etcd/readerOverride';
+import { scriptedError, scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { openEtcd } from '#test/lists/followedList';
+import { waitFor } from '#test/waitFor';
+import { batch, modified, progress, scriptedWatches } from '../../scriptedWatch';
 
 const writes = (first: number, last: number) =>
   Array.from({ length: last - first + 1 }, (_, i) => modified('/app/a', BigInt(first + i)));

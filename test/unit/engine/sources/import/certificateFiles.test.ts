@@ -3,8 +3,8 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { connectionFromFolder } from '#engine/sources/import/fromFolder';
 import { connectionFromPath, fileExists } from '#engine/sources/import/fromPath';
+import { tempFolder } from '#test/tempFolder';
 import { apiServerManifest, etcdManifest } from './manifests';
-import { tempFolder } from '../../../../support/tempFolder';
 
 const pair = (name: string): string => `${name}.crt ${name}.key`;
 const pem = (name: string): string => `${name}.pem ${name}-key.pem`;

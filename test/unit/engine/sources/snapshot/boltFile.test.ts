@@ -2,9 +2,9 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { BoltFile } from '#engine/sources/snapshot/boltFile';
-import { boltFile, fnv1a, PAGE } from '../../../../support/boltWriter';
-import { shopDataFile } from '../../../../support/shopSnapshot';
-import { tempFolder } from '../../../../support/tempFolder';
+import { boltFile, fnv1a, PAGE } from '#test/backups/boltWriter';
+import { shopDataFile } from '#test/backups/shopSnapshot';
+import { tempFolder } from '#test/tempFolder';
 
 const HEADER = 16;
 /** Offsets in a meta page. */

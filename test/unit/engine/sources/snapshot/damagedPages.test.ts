@@ -14,9 +14,9 @@ import {
   readRecording,
   SILENT_LOSSES,
   withoutHash,
-} from '../../../../support/snapshotDamage';
-import { runs } from '../../../../support/testSize';
-import { tempFolder } from '../../../../support/tempFolder';
+} from '#test/backups/snapshotDamage';
+import { tempFolder } from '#test/tempFolder';
+import { runs } from '#test/testSize';
 
 /** Recorded by `test/store/snapshotDamage.test.ts`. The first has revisions 2 to 800. */
 const snapshots = readRecording('3.6');

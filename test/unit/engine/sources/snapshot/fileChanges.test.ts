@@ -8,8 +8,8 @@ import type { StoredRevision } from '#engine/etcd/interfaces';
 import { FILE_CHANGED } from '#engine/sources/snapshot/fileChanges';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import type { SnapshotReader } from '#engine/sources/snapshot/snapshotReader';
-import { boltFile, writeElement } from '../../../../support/boltWriter';
-import { temporaryFile } from '../../../../support/savedDemo';
+import { boltFile, writeElement } from '#test/backups/boltWriter';
+import { temporaryFile } from '#test/backups/savedDemo';
 
 const ALL = { key: utf8('/'), rangeEnd: utf8('0') };
 

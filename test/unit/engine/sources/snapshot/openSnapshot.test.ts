@@ -13,9 +13,9 @@ import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { SnapshotFileError } from '#engine/sources/snapshot/errors';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
-import { runs } from '../../../../support/testSize';
+import { tempFolder } from '#test/tempFolder';
+import { runs } from '#test/testSize';
 import { keptContext } from '../../../cli/support';
-import { tempFolder } from '../../../../support/tempFolder';
 
 /**
  * A snapshot of etcd 3.6: Pods a, b and c in the namespace web, of which a was written again and b was

@@ -8,8 +8,8 @@ import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { writeTemporaryFile } from '#engine/sources/snapshot/temporaryFile';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from '../../../cli/support';
-import { tempFolder } from '../../../../support/tempFolder';
 
 const fixture = (name: string): Buffer =>
   gunzipSync(readFileSync(join(import.meta.dirname, '.', name)));

@@ -7,14 +7,8 @@ import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
 import { BoltFile } from '#engine/sources/snapshot/boltFile';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
-import {
-  boltFile,
-  PAGE,
-  revisionKey,
-  writeElement,
-  type Element,
-} from '../../../../support/boltWriter';
-import { startSavedDemo, temporaryFile } from '../../../../support/savedDemo';
+import { boltFile, PAGE, revisionKey, writeElement, type Element } from '#test/backups/boltWriter';
+import { startSavedDemo, temporaryFile } from '#test/backups/savedDemo';
 
 const ALL = { key: utf8('/'), rangeEnd: utf8('0') };
 

@@ -1,5 +1,5 @@
 /** Random, skewed contents of an etcd, and a reader that serves them from memory. */
-import { seeded, type Random } from '../../../../support/seeded';
+import { seeded, type Random } from '#test/seeded';
 import { utf8, utf8Lossy } from '#common/bytes';
 import type { EtcdReader, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { concatBytes, utf8 } from '#common/bytes';
 import { countNamespaces } from '#engine/sources/usage/namespaces';
-import { memoryEtcd } from '../../../../support/countTrips';
+import { memoryEtcd } from '../../../support/countTrips';
 
 const readerOf = (keys: readonly Uint8Array[]) => memoryEtcd(keys.map((key) => [key]));
 

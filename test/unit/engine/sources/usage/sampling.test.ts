@@ -10,7 +10,7 @@ import { totalOf, type ResourceUsage } from '#protocol/etcdUsage';
 import { chooseBudget } from '#engine/sources/usage/readBudget';
 import { readSizes, type RangeVisitor } from '#engine/sources/usage/readSizes';
 import { PinnedReader } from '#engine/sources/usage/readers';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
 import { randomLayout, readerOf, trueBytes, type Layout } from './layouts';
 
 const MB = 1_000_000;

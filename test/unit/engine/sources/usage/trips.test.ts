@@ -7,7 +7,7 @@ import { explainUsage } from '#engine/sources/usage/cause/explainUsage';
 import { measureUsage } from '#engine/sources/usage/measureUsage';
 import { readAhead } from '#engine/sources/usage/readAhead';
 import type { UsageScope } from '#protocol/etcdUsage';
-import { countTrips } from '../../../../support/countTrips';
+import { countTrips } from '../../../support/countTrips';
 import { readerOf, trueBytes, type Layout } from './layouts';
 
 const MB = 1_000_000;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { cacheRig } from '../../../../support/cacheRig';
-import { scriptedError, scriptedEtcd } from '../../../../support/scriptedEtcd';
-import { listOptions } from '../../../../support/testStore';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { cacheRig } from '#test/lists/cacheRig';
+import { listOptions } from '#test/lists/testStore';
 
 it('refuses a resourceVersion that is no number, also before the cache is ready', async () => {
   const { cache } = cacheRig({ etcd: scriptedEtcd({}).reader });

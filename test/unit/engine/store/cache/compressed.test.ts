@@ -5,8 +5,8 @@ import { cachedItem } from '#engine/store/cache/cachedItem';
 import { estimateItemBytes } from '#engine/store/cache/footprint';
 import { meanItemBytes } from '#engine/store/cache/sizeCheck';
 import { objectDecoder } from '#engine/store/items/objectDecoder';
-import { compressed } from '../../../../support/compressed';
-import { scriptedValue } from '../../../../support/scriptedEtcd';
+import { scriptedValue } from '#test/etcd/scriptedEtcd';
+import { compressed } from '#test/objects/compressed';
 
 it('counts a compressed object at its inflated size, and reports its stored size', () => {
   const object = { apiVersion: 'v1', kind: 'ConfigMap', data: { a: 'x'.repeat(100_000) } };

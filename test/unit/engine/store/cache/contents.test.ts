@@ -9,7 +9,7 @@ import { Contents, type CacheView } from '#engine/store/cache/contents';
 import { OBJECT_OVERHEAD_BYTES, SNAPSHOT_OVERHEAD_BYTES } from '#engine/store/cache/footprint';
 import { keyFromSortKey, sortKeyAfterPrefix, sortKey } from '#engine/store/cache/sortKey';
 import { StoreError } from '#engine/store/errors';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 
 const prefix = utf8('/pods/');
 

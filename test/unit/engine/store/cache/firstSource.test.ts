@@ -5,7 +5,7 @@ import {
   firstSource,
   notReadyError,
 } from '#engine/store/cache/firstSource';
-import { range } from '../../../../support/shards';
+import { range } from '#test/lists/shards';
 
 const left = { toEtcd: false, consistentRead: false };
 

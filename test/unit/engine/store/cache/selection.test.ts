@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { CachedItem } from '#engine/store/cache/cachedItem';
 import { emptySelection, select, type SelectionOptions } from '#engine/store/cache/selection';
-import { testDecoder, type TestObject } from '../../../../support/testObjects';
-import { listOptions } from '../../../../support/testStore';
+import { listOptions } from '#test/lists/testStore';
+import { testDecoder, type TestObject } from '#test/objects/testObjects';
 
 const object: TestObject = { name: 'a', namespace: '', labels: new Map(), fields: new Map() };
 

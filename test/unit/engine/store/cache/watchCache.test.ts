@@ -8,17 +8,12 @@ import { expired } from '#engine/store/errorTexts';
 import { StoreError } from '#engine/store/errors';
 import { ListFailedError, type ListItem } from '#engine/store/interfaces';
 import type { FeedEvent } from '#engine/store/watch/watchInterfaces';
-import {
-  cacheRig,
-  knownProgress,
-  type CacheRig,
-  type CacheRigOptions,
-} from '../../../../support/cacheRig';
-import { changed, fakeFeeds, podKey, synced, type FakeFeeds } from '../../../../support/fakeFeed';
-import { overriding } from '../../../../support/readerOverride';
-import { scriptedError, scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
-import { testDecoder, type TestObject } from '../../../../support/testObjects';
-import { listOptions, type ListInput } from '../../../../support/testStore';
+import { overriding } from '#test/etcd/readerOverride';
+import { scriptedError, scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { cacheRig, knownProgress, type CacheRig, type CacheRigOptions } from '#test/lists/cacheRig';
+import { listOptions, type ListInput } from '#test/lists/testStore';
+import { testDecoder, type TestObject } from '#test/objects/testObjects';
+import { changed, fakeFeeds, podKey, synced, type FakeFeeds } from '../../../support/fakeFeed';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

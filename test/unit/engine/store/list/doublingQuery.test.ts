@@ -5,10 +5,10 @@ import { compareBytes } from '#common/bytes';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
 import type { ListRow } from '#protocol/model';
+import { scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { runs } from '#test/testSize';
 import { doublingQuery } from '../../../../../webview/panel/query/doublingQuery';
-import { scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
-import { runs } from '../../../../support/testSize';
-import { listOptions, testStore } from '../../../../support/testStore';
 
 type Pod = Pick<ListRow, 'labels'>;
 

@@ -4,10 +4,10 @@ import type { Log } from '#common/log';
 import type { RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 import { DecodeError } from '#engine/kube/decode/errors';
 import { ListFailedError, type RequestRecord } from '#engine/store/interfaces';
-import { overriding } from '../../../../support/readerOverride';
-import { scriptedError, scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
-import { testDecoder } from '../../../../support/testObjects';
-import { listOptions, testStore } from '../../../../support/testStore';
+import { overriding } from '#test/etcd/readerOverride';
+import { scriptedError, scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
+import { testDecoder } from '#test/objects/testObjects';
 
 const even = new Map([['even', 'yes']]);
 const key = (i: number): string => `/registry/pods/ns/pod-${i}`;

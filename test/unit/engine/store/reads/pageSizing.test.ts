@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { doublePageSize } from '#protocol/doublingPages';
 import { AdaptivePages } from '#engine/store/reads/adaptivePages';
 import type { ListResult, ReadSettings } from '#engine/store/interfaces';
-import { scriptedError, scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
-import { runs } from '../../../../support/testSize';
-import { listOptions, testStore } from '../../../../support/testStore';
-import type { TestObject } from '../../../../support/testObjects';
+import { scriptedError, scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
+import type { TestObject } from '#test/objects/testObjects';
+import { runs } from '#test/testSize';
 
 const cap = 10_000;
 

@@ -4,8 +4,8 @@ import type { EtcdErrorCode } from '#engine/etcd/errors';
 import type { RangeRequest } from '#engine/etcd/interfaces';
 import { readMeasuredPages } from '#engine/sources/usage/readSizes';
 import { readKeyPages, readKeys } from '#engine/store/reads/readPages';
-import { countTrips, memoryEtcd } from '../../../../support/countTrips';
-import { scriptedError, scriptedEtcd } from '../../../../support/scriptedEtcd';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { countTrips, memoryEtcd } from '../../../support/countTrips';
 import { etcdWithPods } from '../readContext';
 
 /** Reads five keys from an etcd that fails each page above `maxPage` with this code. */

@@ -5,9 +5,9 @@ import type { EtcdErrorCode } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
 import { impossibleCount } from '#engine/etcd/kine';
 import { walkKeys, type Child, type WalkOptions } from '#engine/store/reads/walkKeys';
-import { countTrips, memoryEtcd } from '../../../../support/countTrips';
-import { scriptedError } from '../../../../support/scriptedEtcd';
-import { runs } from '../../../../support/testSize';
+import { scriptedError } from '#test/etcd/scriptedEtcd';
+import { runs } from '#test/testSize';
+import { countTrips, memoryEtcd } from '../../../support/countTrips';
 
 type Reader = Pick<EtcdReader, 'range'>;
 

@@ -4,8 +4,8 @@ import { roundTripLine } from '#cli/receiptText';
 import type { Style } from '#cli/style';
 import type { CallOptions, EtcdReader } from '#engine/etcd/interfaces';
 import type { RequestRecord } from '#engine/store/interfaces';
-import { scriptedError, scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
-import { listOptions, testStore } from '../../../../support/testStore';
+import { scriptedError, scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
 
 interface Script {
   /** Runs before each of the replies: one for a page, two for a stream. */

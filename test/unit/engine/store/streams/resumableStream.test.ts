@@ -10,8 +10,8 @@ import {
   scriptedEtcd,
   scriptedValue,
   type ScriptStep,
-} from '../../../../support/scriptedEtcd';
-import { listOptions, testStore } from '../../../../support/testStore';
+} from '#test/etcd/scriptedEtcd';
+import { listOptions, testStore } from '#test/lists/testStore';
 import { readContext, etcdWithPods } from '../readContext';
 
 it.each([

@@ -8,7 +8,7 @@ import { connect } from '#engine/etcd/connect';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { ReceiptBuilder } from '#engine/store/receipt/receipt';
 import { findStreamRevision } from '#engine/store/streams/streamRevision';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
 
 it('resumes at a revision that is not older and has the received keys unchanged', async () => {
   const demo = await startDemoEtcd();

@@ -5,7 +5,9 @@ import type { EtcdErrorCode } from '#engine/etcd/errors';
 import type { EtcdReader, RangeReply } from '#engine/etcd/interfaces';
 import type { RetryTiming } from '#engine/store/watch/watchBackoff';
 import type { FeedOptions } from '#engine/store/watch/watchInterfaces';
-import { scriptedError, scriptedEtcd } from '../../../../support/scriptedEtcd';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { takeTold, testFeeds, told, type TestFeeds } from '#test/lists/testFeed';
+import { waitFor } from '#test/waitFor';
 import {
   batch,
   created,
@@ -15,9 +17,7 @@ import {
   scriptedWatches,
   type OpenedCall,
   type ScriptedWatch,
-} from '../../../../support/scriptedWatch';
-import { takeTold, testFeeds, told, type TestFeeds } from '../../../../support/testFeed';
-import { waitFor } from '../../../../support/waitFor';
+} from '../../scriptedWatch';
 
 const key = (name: string): string => `/registry/pods/${name}`;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '#common/bytes';
 import { parseEvent } from '#engine/store/watch/watchEvents';
-import { created, deleted, modified } from '../../../../support/scriptedWatch';
+import { created, deleted, modified } from '../../scriptedWatch';
 
 describe('parseEvent', () => {
   it('returns a creation for a new key', () => {

@@ -4,10 +4,10 @@ import type { WatchBatch } from '#engine/etcd/interfaces';
 import type { ItemDecoder } from '#engine/store/interfaces';
 import { ETCD_PING_MS } from '#engine/store/watch/watchHangs';
 import { watchList } from '#engine/store/watch/watchList';
-import { scriptedError, scriptedEtcd } from '../../../../support/scriptedEtcd';
-import { batch, created, progress, scriptedWatches } from '../../../../support/scriptedWatch';
-import { encodeTestObject, testDecoder, type TestObject } from '../../../../support/testObjects';
-import { listOptions, testConfig } from '../../../../support/testStore';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { listOptions, testConfig } from '#test/lists/testStore';
+import { encodeTestObject, testDecoder, type TestObject } from '#test/objects/testObjects';
+import { batch, created, progress, scriptedWatches } from '../../scriptedWatch';
 
 const pod = (app: string, revision: bigint) =>
   created(

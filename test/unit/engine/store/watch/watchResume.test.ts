@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { scriptedError, scriptedEtcd } from '../../../../support/scriptedEtcd';
-import { batch, created, scriptedWatches } from '../../../../support/scriptedWatch';
-import { takeTold, testFeeds } from '../../../../support/testFeed';
+import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
+import { takeTold, testFeeds } from '#test/lists/testFeed';
+import { batch, created, scriptedWatches } from '../../scriptedWatch';
 
 it('expires if it needs previous values, and etcd has compacted its revision', async () => {
   const { watch } = scriptedWatches([{ steps: [batch([created('/registry/pods/a', 7n)])] }]);

@@ -10,9 +10,9 @@ import {
   scriptedValue,
   type Script,
   type ScriptStep,
-} from '../../../../support/scriptedEtcd';
-import { scriptedWatches } from '../../../../support/scriptedWatch';
-import { takeTold, testFeeds, told, type TestFeeds } from '../../../../support/testFeed';
+} from '#test/etcd/scriptedEtcd';
+import { takeTold, testFeeds, told, type TestFeeds } from '#test/lists/testFeed';
+import { scriptedWatches } from '../../scriptedWatch';
 
 const at = (name: string, modRevision = 1n) => ({
   ...scriptedValue(`/registry/pods/${name}`, new Map()),

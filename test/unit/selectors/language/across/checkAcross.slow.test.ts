@@ -9,10 +9,10 @@ import type { Diagnostic } from '#selectors/language/diagnostics';
 import { summarizeFile } from '#selectors/language/manifest/summarizeFile';
 import { openDocument } from '#selectors/language/openDocument';
 import { applyEdits } from '#common/sourceText/mappedText';
-import { someOf } from '../../../../support/testSize';
+import { someOf } from '#test/testSize';
 import { runRules } from '#selectors/language/across/runRules';
 import { Builds } from '#selectors/language/kustomize/builds';
-import { tempFolder } from '../../../../support/tempFolder';
+import { tempFolder } from '#test/tempFolder';
 
 type Files = Readonly<Record<string, string>>;
 

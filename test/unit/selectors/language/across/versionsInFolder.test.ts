@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../../../cli/inProcess';
-import { tempFolder } from '../../../../support/tempFolder';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 
 const labels = (version: string): string => `{app: web, app.kubernetes.io/version: ${version}}`;
 const pod = (name: string, version: string): string =>

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { dumpItems } from '#selectors/language/manifest/dumpItems';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
-import { runCommand } from '../../../../cli/inProcess';
+import { runCommand } from '#test/processes/inProcess';
 import { analyseYaml, fixed, marks } from './support';
 
 const metadata = (name: string, more: object = {}): object => ({

@@ -1,8 +1,8 @@
 /** Texts written to cause as much work as possible. */
 import { describe, expect, it } from 'vitest';
 import type * as counted from '#selectors/language/manifest/manifestFile';
-import { stepCounter } from '../../../../support/countSteps';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
+import { stepCounter } from '../../../support/countSteps';
 
 const SIZE = bySize(3000, 10_000);
 

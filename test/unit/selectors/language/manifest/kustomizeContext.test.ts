@@ -6,8 +6,8 @@ import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { parseKustomization } from '#selectors/language/kustomize/kustomization';
 import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import { summarizeFile } from '#selectors/language/manifest/summarizeFile';
+import { tempFolder } from '#test/tempFolder';
 import { analyseYaml, marks } from './support';
-import { tempFolder } from '../../../../support/tempFolder';
 
 const deployment = (selector: string, labels = '{}'): string => `apiVersion: apps/v1
 kind: Deployment

@@ -4,7 +4,7 @@ import * as analyse from '#selectors/language/manifest/prefilter';
 import * as parse from '#selectors/language/yaml/parseYaml';
 import { COST_OF_DOCUMENT } from '#selectors/language/manifest/limits';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
-import { bySize, runs } from '../../../../support/testSize';
+import { bySize, runs } from '#test/testSize';
 import { analyseYaml, found, marks } from './support';
 import { runRules } from '#selectors/language/across/runRules';
 

@@ -7,7 +7,7 @@ import {
   findKind,
   type FieldTree,
 } from '#selectors/language/manifest/selectorFields';
-import { requireOrSkip } from '../../../../support/requireOrSkip';
+import { requireOrSkip } from '#test/requireOrSkip';
 import { apiModule, GoTypes, META, type Field, type Kind } from './goTypes';
 import { analyseYaml } from './support';
 

@@ -6,9 +6,9 @@ import {
   MAX_BLOCKS,
   MAX_QUERY_DIAGNOSTICS,
 } from '#selectors/language/query/options';
+import { bySize } from '#test/testSize';
 import type * as counted from './support';
-import { stepCounter } from '../../../../support/countSteps';
-import { bySize } from '../../../../support/testSize';
+import { stepCounter } from '../../../support/countSteps';
 import { open } from './support';
 
 /** Calls every method of the document; none may throw. */

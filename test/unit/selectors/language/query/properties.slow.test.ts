@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Span } from '#engine/kube/selectors/index';
 import type { Query } from '#selectors/language/query/model';
 import { applyEdits } from '#common/sourceText/mappedText';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 import { open } from './support';
 
 /** Valid and broken pieces of a query file, combined in any order. */

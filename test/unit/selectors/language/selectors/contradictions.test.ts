@@ -6,7 +6,7 @@ import {
   findDuplicates,
   type PlacedRequirement,
 } from '#selectors/language/selectors/contradictions';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 
 function requirements(text: string): PlacedRequirement[] {
   const { requirements: written, error } = parseLabelSelectorDetailed(text);

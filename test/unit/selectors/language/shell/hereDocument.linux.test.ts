@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandSelectors } from '#selectors/language/shell/kubectlSelectors';
 import { parseScript } from '#selectors/language/shell/script';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 
 /** Each `@` becomes a number of its own. */
 const CALL = 'kubectl get pods -l n=@';

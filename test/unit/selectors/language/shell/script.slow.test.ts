@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseScript } from '#selectors/language/shell/script';
 import type * as counted from '#selectors/language/shell/script';
-import { stepCounter } from '../../../../support/countSteps';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
+import { stepCounter } from '../../../support/countSteps';
 
 const steps = stepCounter<typeof counted>('server/selectors/language/shell/script.ts');
 

@@ -2,9 +2,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { bySize } from '#test/testSize';
 import type * as counted from './support';
-import { stepCounter } from '../../../../support/countSteps';
-import { bySize } from '../../../../support/testSize';
+import { stepCounter } from '../../../support/countSteps';
 import type { Given } from './support';
 
 const OBJECTS = bySize(4_000, 100_000);

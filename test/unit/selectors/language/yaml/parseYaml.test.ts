@@ -1,7 +1,7 @@
 /** Values with unindented lines, which the Kubernetes parser accepts. */
 import { expect, it } from 'vitest';
 import { parseYaml } from '#selectors/language/yaml/parseYaml';
-import { someOf } from '../../../../support/testSize';
+import { someOf } from '#test/testSize';
 
 const values = [
   '"b\nc"',

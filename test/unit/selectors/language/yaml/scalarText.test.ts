@@ -3,7 +3,7 @@ import { isScalar, stringify } from 'yaml';
 import { describe, expect, it } from 'vitest';
 import { tryParseYaml } from '#selectors/language/yaml/parseYaml';
 import type { YamlTree, YamlValue } from '#selectors/language/yaml/yamlTree';
-import { runs } from '../../../../support/testSize';
+import { runs } from '#test/testSize';
 
 function valueIn(document: string): { tree: YamlTree; value: YamlValue } {
   const tree = tryParseYaml(document)![0]!;

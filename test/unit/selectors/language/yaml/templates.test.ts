@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasPlaceholder, maskTemplates, overlapsAny } from '#selectors/language/yaml/templates';
 import type * as counted from '#selectors/language/yaml/templates';
-import { stepCounter } from '../../../../support/countSteps';
-import { bySize } from '../../../../support/testSize';
+import { bySize } from '#test/testSize';
+import { stepCounter } from '../../../support/countSteps';
 
 const steps = stepCounter<typeof counted>('server/selectors/language/yaml/templates.ts');
 

@@ -24,16 +24,16 @@ import {
 import type { ShowLogin } from '#engine/sources/apiServer/client/loginWait';
 import { systemClock } from '#common/clock';
 import { isOutage } from '#lsp/connections/contextConnection';
-import { makeCertificates } from '../../../../../support/certificates';
 import {
   kubeconfigText,
   listen,
   startFakeApiServer,
   type Handler,
-} from '../../../../../support/fakeApiServer';
-import { CONFIG_VIEW } from '../../../../../support/fakeKubectl';
-import { waitFor } from '../../../../../support/waitFor';
-import { tempFolder } from '../../../../../support/tempFolder';
+} from '#test/apiServer/fakeApiServer';
+import { CONFIG_VIEW } from '#test/apiServer/fakeKubectl';
+import { makeCertificates } from '#test/network/certificates';
+import { tempFolder } from '#test/tempFolder';
+import { waitFor } from '#test/waitFor';
 
 let home = '';
 beforeEach(() => {

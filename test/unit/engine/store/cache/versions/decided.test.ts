@@ -9,13 +9,13 @@ import {
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
 } from '#engine/store/cache/versions/version';
-import { listOptions } from '../../../../../support/testStore';
+import { listOptions } from '#test/lists/testStore';
 import {
   CACHED,
   requestsOf,
   versionAnswers,
   type AskedOfCache,
-} from '../../../../../support/versionAnswers';
+} from '../../../../support/versionAnswers';
 
 const factsWith = (progress: boolean): VersionFacts => ({
   keyPrefix: utf8('/pods/'),

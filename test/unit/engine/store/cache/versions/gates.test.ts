@@ -10,7 +10,7 @@ import {
   kubernetesVersion,
   type KubernetesVersion,
 } from '#engine/store/cache/versions/version';
-import { versionAnswers } from '../../../../../support/versionAnswers';
+import { versionAnswers } from '../../../../support/versionAnswers';
 
 const set = (version: KubernetesVersion, given: Record<string, boolean>) =>
   setGates(version, new Map(Object.entries(given)));

@@ -1,0 +1,12 @@
+/** The programs in `dist/`. The global setup `build.mjs` builds them before the tests. */
+import { join } from 'node:path';
+
+export const dist = join(import.meta.dirname, '../../../dist');
+
+export const programs = {
+  cli: join(dist, 'cli', 'main.js'),
+  demo: join(dist, 'demo', 'main.js'),
+  languageServer: join(dist, 'server', 'main.js'),
+  /** The thread of the language server that reads documents. */
+  worker: join(dist, 'server', 'worker.js'),
+};
