@@ -185,6 +185,12 @@ describe('runList without rows', () => {
     expect(notices).toEqual([{ kind: 'prefixIsKey' }]);
     expect((await run([{ empty: true }], { resource: `${resource}/` })).asked).toHaveLength(1);
   });
+
+  it('keeps the read settings for that single key', async () => {
+    const changed = { resource: '/registry/pods/web/web-1', skipUnreadable: true };
+    const { asked } = await run([{ empty: true }, {}], changed);
+    expect(asked.map(({ settings }) => settings?.unreadable)).toEqual(['skip', 'skip']);
+  });
 });
 
 it.each([
