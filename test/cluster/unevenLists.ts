@@ -60,5 +60,5 @@ export function drawLists(workloads: Workload[], seed: number, count: number): D
       pages: fc.constantFrom('first', 'first', 'second', 'all'),
     });
   });
-  return fc.sample(lists, { seed, numRuns: count, unbiased: true });
+  return fc.sample(fc.noBias(lists), { seed, numRuns: count });
 }

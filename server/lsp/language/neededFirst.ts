@@ -33,7 +33,7 @@ export function* neededFirst({ index, path }: IndexedPath): Generator<FileTest, 
     mayPatchAnyFile(text) || wanted.some((words) => words.every((word) => text.includes(word)));
   yield (file, text) =>
     dirname(file) === dirname(path) || isKustomization(file) || mayMatch(text());
-  // Ask once: the index may build its overlays anew after each file that it gets.
+  // Ask once: the index may rebuild its overlays after each file that it gets.
   const { overlays } = index;
   yield (file) => overlays.usesAsPatch(file) || overlays.shared(file, path).length > 0;
 }

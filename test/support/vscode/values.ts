@@ -77,3 +77,7 @@ export class Uri {
     return start + this.path + (this.query && `?${this.query}`);
   }
 }
+
+export class CompletionItem {
+  constructor(readonly label: string) {}
+}

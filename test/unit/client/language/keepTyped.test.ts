@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { Range, type CompletionItem } from 'vscode';
+import { CompletionItem, Range } from 'vscode';
 import { keepTyped } from '#client/language/keepTyped';
 import { window } from '#test/vscode/fake';
 
@@ -7,7 +7,7 @@ vi.mock('vscode', () => import('#test/vscode/fake'));
 
 function inserted(insertText: string, preselect = true) {
   const range = new Range(0, 6, 0, 6);
-  const item: CompletionItem = { label: '', insertText, preselect, range };
+  const item = Object.assign(new CompletionItem(''), { insertText, preselect, range });
   keepTyped(item, '{app: }');
   return item.insertText;
 }

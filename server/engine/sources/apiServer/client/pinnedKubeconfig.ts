@@ -55,7 +55,7 @@ export class PinnedKubeconfig {
     return this.pin(context, await this.load(context, options), options.signal);
   }
 
-  /** Equal for two connections to the same cluster, whoever their users are. */
+  /** Equal for two connections to the same cluster, even with different users. */
   fingerprint(context: string): string | undefined {
     const pin = this.pins.get(context);
     const text = pin && JSON.stringify([pin.cluster, certificates(pin)]);

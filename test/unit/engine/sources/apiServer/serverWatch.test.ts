@@ -128,7 +128,7 @@ it.each([new KubeconfigGoneError('is missing'), new KubeconfigChangedError('has 
     await waitFor(() => seen.states.length === 1);
     if (!(source instanceof ApiServerSource)) throw new Error('The source is no API server.');
     const get = vi.spyOn(source.client, 'get').mockImplementationOnce(async function* () {
-      yield await Promise.reject<never>(error);
+      yield await Promise.reject(error);
     });
     vi.advanceTimersByTime(API_SERVER_PING_MS);
     await waitFor(() => get.mock.calls[0]);
