@@ -76,7 +76,7 @@ describe('after npm install -g', () => {
   const installed = join(prefix, 'lib/node_modules/etcd-list-explorer');
   const kubernetes = findKubernetes();
 
-  /** What each of the README's commands on a sample must print, by its first argument. */
+  /** What each command in samples/README.md must print, by its first argument. */
   const outputs: Record<string, RegExp> = {
     get: /^shop +cart-\S+ +0\/1 +Running /m,
     serve: /^cart +1\/1 +1 +1 /m,
@@ -84,8 +84,9 @@ describe('after npm install -g', () => {
     recover: /^kind: Deployment$/m,
   };
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  const samplesPage = readFileSync(join(root, 'samples/README.md'), 'utf8');
   const examples = [
-    ...readme.matchAll(/^ {4}(etcd-list (\w+).* samples\/.*?(?: > (\S+))?)$/gm),
+    ...samplesPage.matchAll(/^ {4}(etcd-list (\w+).* samples\/.*?(?: > (\S+))?)$/gm),
   ].map(([, line = '', name = '', file]) => ({ line, name, file }));
 
   beforeAll(() => {
@@ -110,12 +111,12 @@ describe('after npm install -g', () => {
     expect(shown.filter((line) => !stderr.includes(line))).toEqual([]);
   });
 
-  it('each example of the README has an expected output', () => {
+  it('each example of samples/README.md has an expected output', () => {
     expect(examples.map(({ name }) => name)).toEqual(Object.keys(outputs));
   });
 
   it.skipIf(requireOrSkip('kubectl', kubernetes, 'see test/README.md')).each(examples)(
-    "the README's example of $name works as printed",
+    'the example of $name on a sample works as printed',
     ({ line, name, file }) => {
       const PATH = [join(prefix, 'bin'), kubernetes, process.env['PATH']].join(delimiter);
       const env = { PATH, HOME: join(box, 'home') };

@@ -47,4 +47,11 @@ describe('links in the documentation', () => {
     });
     expect(broken).toEqual([]);
   });
+
+  it.each(['client/README.md', 'CHANGELOG.md'])(
+    "in %s are not relative, since VS Code cannot open those on an extension's page",
+    (page) => {
+      expect(readFileSync(join(root, page), 'utf8').match(/\]\((?!https:)[^)]*\)/g)).toBeNull();
+    },
+  );
 });

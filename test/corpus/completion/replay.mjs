@@ -1,5 +1,5 @@
 // Scores selector completion on real files: it deletes selectors, and looks for the author's text in
-// the list. docs/bench.md has the method. It exits with 1 if an accepted item is invalid.
+// the list. test/README.md has the method. It exits with 1 if an accepted item is invalid.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
