@@ -216,7 +216,7 @@ describe('switching connections', () => {
     expect((await answer).failure?.code).toBe('cancelled');
     expect((await codes).map(({ failure }) => failure.code)).toEqual([
       'cancelled',
-      'cancelled',
+      'notConnected',
       'notConnected',
     ]);
     await waitFor(() => call.cancelled);
