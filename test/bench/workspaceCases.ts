@@ -34,8 +34,8 @@ const IDLE_CPU_SECONDS = 0.005;
 type Layout = (app: string) => Record<string, string>;
 
 const plain: Layout = (app) => ({
-  'base/deployment.yaml': `# note\n${deployment(app)}`,
-  'base/service.yaml': service(app),
+  'deployment.yaml': `# note\n${deployment(app)}`,
+  'service.yaml': service(app),
 });
 
 const overlay = (app: string, env: string): string => `namespace: ${app}-${env}
@@ -51,7 +51,7 @@ const replicas = (app: string): string =>
   `apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: ${app}\nspec:\n  replicas: 2\n`;
 
 const kustomize: Layout = (app) => ({
-  ...plain(app),
+  ...Object.fromEntries(Object.entries(plain(app)).map(([name, text]) => [`base/${name}`, text])),
   'base/kustomization.yaml': 'resources: [deployment.yaml, service.yaml]\n',
   'dev/kustomization.yaml': overlay(app, 'dev'),
   'dev/replicas.yaml': replicas(app),
@@ -141,7 +141,9 @@ async function measureServer(build: string, root: string, paths: string[]): Prom
     const peakKiB = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
     const checked = await rpc.sendRequest<CheckedWorkspace>('etcdList/checkWorkspace', null);
     if (checked.files !== paths.length || checked.skipped.length > 0)
-      throw new Error('the server has not checked all files');
+      throw new Error(
+        `the server checked ${checked.files} files, and skipped ${checked.skipped.length}`,
+      );
     const small = [comment, first, label, event].map((seconds) => seconds.toFixed(3));
     return [start.toFixed(1), ...small, checkout.toFixed(1), ((peakKiB * 1024) / 1e6).toFixed(0)];
   } finally {
