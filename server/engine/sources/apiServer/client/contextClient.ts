@@ -11,6 +11,7 @@ import { Deadline } from './deadline';
 import {
   bothFailed,
   ClusterError,
+  KubeconfigChangedError,
   KubeconfigGoneError,
   NeedsAcceptError,
   NeedsKubectlError,
@@ -286,9 +287,13 @@ export class ContextClient {
     } catch (error) {
       // A cluster that was made again fails the TLS handshake, and never answers 401.
       if (error instanceof ClusterError && tlsFault(String(error.cause)) !== undefined) {
-        await this.requireSameCluster().catch((change: unknown) => {
-          if (!(change instanceof KubeconfigGoneError)) throw change;
+        const now = await this.pinned.check(this.name ?? '', this.options).catch((why: unknown) => {
+          if (!(why instanceof KubeconfigGoneError)) throw why;
+          return undefined;
         });
+        const isUntrusted = tlsFault(String(error.cause)) === 'untrustedServer';
+        if (isUntrusted && now?.hasNewAuthority === true && !(error instanceof NeedsKubectlError))
+          throw new KubeconfigChangedError(`${error.message}. The certificate authority changed`);
       }
       if (!(error instanceof NeedsKubectlError)) throw error;
       direct = error;

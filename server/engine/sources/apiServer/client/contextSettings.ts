@@ -146,10 +146,13 @@ export async function contextIdentity(
   const { fields, path = context.path } = users.get(names.output.user) ?? {};
   const files = CREDENTIAL_FILES.map((key) => textAt(fields as JsonValue, key)).filter(Boolean);
   // kubectl sorts the fields and adds their defaults whenever it writes the file.
-  const user = v.is(UserFields, fields) ? v.parse(UserFields, fields) : fields;
-  const stored = [user, ...(await Promise.all(files.map((file) => read(path, file))))];
+  const user = v.is(UserFields, fields)
+    ? { ...v.parse(UserFields, fields), extensions: [] }
+    : fields;
+  const plugin = pluginPath(dirname(path), textAt(fields as JsonValue, 'exec', 'command'));
+  const stored = [user, plugin, ...(await Promise.all(files.map((file) => read(path, file))))];
   return {
-    cluster,
+    cluster: { ...cluster, server: cluster.server.replace(/\/$/, '') },
     // Read the content: a cluster that is made again writes its new CA to the same path.
     authority: ca ? await read(entry.path, ca) : Buffer.from(data, 'base64').toString('latin1'),
     user: { name: names.output.user, path },

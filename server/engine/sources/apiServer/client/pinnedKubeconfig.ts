@@ -10,6 +10,7 @@ import { ClusterError, KubeconfigChangedError, KubeconfigGoneError } from './err
 import type { Kubeconfig, KubeconfigSource, ParsedFiles } from './kubeconfig';
 
 type Pin = ContextIdentity & { readonly namespace: string | undefined };
+type CheckedPin = Partial<Pin> & { readonly hasNewAuthority?: boolean };
 
 export class PinnedKubeconfig {
   private readonly files: ParsedFiles = new Map();
@@ -30,7 +31,7 @@ export class PinnedKubeconfig {
   }
 
   /** Returns the context as it was at first, with its credentials of now. Throws `KubeconfigChangedError`. */
-  async pin(context: string, config: Kubeconfig, signal: AbortSignal): Promise<Partial<Pin>> {
+  async pin(context: string, config: Kubeconfig, signal: AbortSignal): Promise<CheckedPin> {
     const { contextIdentity, contextNamespace } = await import('./contextSettings');
     const now = await contextIdentity(config, context, signal);
     const first = this.pins.get(context);
@@ -40,7 +41,11 @@ export class PinnedKubeconfig {
       return { ...now, namespace };
     }
     const change = describeChange(first, now);
-    if (change === undefined) return { ...first, credentials: now?.credentials };
+    if (change === undefined) {
+      const renewed = { ...first, credentials: now?.credentials };
+      this.pins.set(context, renewed);
+      return { ...renewed, hasNewAuthority: now?.authority !== first.authority };
+    }
     const files = config.paths.join(', ') || 'the kubeconfig';
     let gone = first.paths.find((path) => !config.filled.has(path));
     if (now && !describeChange(first, { ...now, authority: now.authority ?? first.authority }))
@@ -50,7 +55,7 @@ export class PinnedKubeconfig {
   }
 
   /** Reads the files, and checks them as `pin` does. A context that only kubectl knows has no pin, and passes. */
-  async check(context: string, options: KubeconfigSource): Promise<Partial<Pin>> {
+  async check(context: string, options: KubeconfigSource): Promise<CheckedPin> {
     if (!this.pins.has(context)) return {};
     return this.pin(context, await this.load(context, options), options.signal);
   }
@@ -69,6 +74,8 @@ function describeChange(first: Pin, now: ContextIdentity | undefined): string | 
   if (!isTrusted || !isDeepStrictEqual(now.cluster, first.cluster))
     return 'may now be another cluster: its address, certificate authority, proxy or TLS settings changed';
   if (isDeepStrictEqual(now.user, first.user)) return undefined;
+  // A renamed or copied user sends nothing new.
+  if (now.credentials !== undefined && now.credentials === first.credentials) return undefined;
   return `now has another user: "${now.user.name}" of ${now.user.path}`;
 }
 

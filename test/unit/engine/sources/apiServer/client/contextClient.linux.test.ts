@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { connect, createServer as createTcpServer, type Socket } from 'node:net';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -994,6 +995,67 @@ describe('over TLS', () => {
       await expect(get()).rejects.toThrow('may now be another cluster');
     });
 
+    it('asks to connect again if the server has moved to an added authority', async () => {
+      const next = makeCertificates();
+      onTestFinished(() => next.remove());
+      const pair = (from: typeof next) => ({
+        cert: pem(from.serverCert),
+        key: pem(from.serverKey),
+      });
+      const server = createTlsServer(pair(certificates), (_, response) => {
+        response.writeHead(200, { connection: 'close' }).end('ok');
+      });
+      const url = `https://127.0.0.1:${await listen(server)}`;
+      useConfig({ server: url, 'certificate-authority': write('ca', pem(ca)) }, old);
+      const client = connectTo('prod', options());
+      await text(client.get('/api'));
+      server.setSecureContext(pair(next));
+      await expect(text(client.get('/api'))).rejects.toMatchObject({ kind: 'unreachable' });
+      write('ca', pem(ca, next.ca));
+      await expect(text(client.get('/api'))).rejects.toThrow(KubeconfigChangedError);
+      kubectl(url);
+      expect(await open({ pinned: client.pinned })()).toMatch(/^kubectl /);
+      // Without a certificate, the handshake fails for another reason.
+      server.setSecureContext({});
+      await expect(text(client.get('/api'))).rejects.toMatchObject({ kind: 'unreachable' });
+    });
+
+    it('accepts a slash after the address', async () => {
+      const { url, change } = await start();
+      const get = open();
+      await expect(get()).rejects.toMatchObject({ status: 401 });
+      change(renewed, { server: `${url}/` });
+      expect(await get()).toBe('ok');
+    });
+
+    it('accepts a renamed user only while it has the last credentials', async () => {
+      const { change } = await start();
+      const rename = (file: string) =>
+        writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"u"', '"ann"'));
+      const client = connectTo('prod', options());
+      await client.readContext();
+      const file = change(renewed);
+      await text(client.get('/api'));
+      rename(file);
+      expect(await open({ pinned: client.pinned })()).toBe('ok');
+      rename(change({ token: 'other' }));
+      await expect(open({ pinned: client.pinned })()).rejects.toThrow('another user');
+    });
+
+    it.each([
+      ['accepts the same token', renewed, /^ok$/],
+      ['accepts the same plugin of PATH', { exec: { ...exec, command: 'login' } }, /^ok$/],
+      ["refuses another folder's plugin", { exec }, /another user/],
+      ['refuses credentials that it cannot compare', { tokenFile: 'missing' }, /another user/],
+    ])('%s in an earlier file', async (_, user, expected) => {
+      const { file } = await start(user);
+      const env = { KUBECONFIG: join(home, 'earlier') + delimiter + file };
+      const client = connectTo('prod', options({ env }));
+      await client.readContext();
+      write('earlier', JSON.stringify({ users: [{ name: 'u', user }] }));
+      expect(await client.requireSameCluster().then(() => 'ok', String)).toMatch(expected);
+    });
+
     /** Reads `/api` once, and gets a 403. Each later read returns its token, or its error. */
     async function startForbidden(user: object) {
       const { url, requests } = await serveTls(user, ({ headers }, response, count) =>
@@ -1029,6 +1091,7 @@ describe('over TLS', () => {
       for (const edit of [
         () => change({ exec }),
         () => change({ exec: { provideClusterInfo: false, env: null, ...exec } }),
+        () => change({ exec, extensions: [{ name: 'used', extension: 'today' }] }),
         () => change({ tokenFile: 'missing' }),
         () => change({ tokenFile: write('empty', '') }),
         () => change(renewed, `${url}/other`),
