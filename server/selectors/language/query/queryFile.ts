@@ -203,12 +203,13 @@ function readRequest(
   return { anchor: request.anchor, request, diagnostics, next };
 }
 
-/** Reports the first command that counts as part of a pasted text, and so does not run. */
+/** Reports the first query that counts as part of a pasted text, and so does not run. */
 function skippedCommand(text: string, from: number, end: number): Diagnostic[] {
   for (const line of linesBetween(text, from, end)) {
     const start = skipBlanks(text, line.start, line.end);
     const begin = text.slice(start, Math.min(line.end, start + 200));
-    if (!BEFORE_KUBECTL.test(begin) && !/^(?:list |GET \/)/.test(begin)) continue;
+    const mayBeGet = BEFORE_KUBECTL.test(begin) && /\sget\b|\\$/.test(begin);
+    if (!mayBeGet && !/^(?:list |GET \/)/.test(begin)) continue;
     const message = 'This command is not run: put ### between it and the pasted text above.';
     return [diagnostic('no-effect', message, { start, end: trimEnd(text, start, line.end) })];
   }

@@ -267,6 +267,7 @@ list nodes --limit 5 --continue {{b.continue}}`;
 
   it.each([
     [curl, 'kubectl get nodes'],
+    [curl, 'kubectl -n shop \\'],
     [`list pods\n${curl}`, 'GET /api/v1/nodes'],
     ['kubectl get nodes -v=6\nI0102 10:00:00.1 1 loader.go:1] Config loaded', 'list pods'],
   ])('reports a command that does not run after %j', (pasted, command) => {
@@ -276,6 +277,8 @@ list nodes --limit 5 --continue {{b.continue}}`;
   it.each([
     `${curl}\n###\nlist pods`,
     `${curl}\n# kubectl get pods`,
+    `${curl} |\n  kubectl neat`,
+    `set -e\nkubectl proxy &\n${curl}`,
     'GET /api/v1/pods\nlist pods',
     'kubectl get pods -n \\\n  oc',
   ])('reports no skipped command in %j', (query) => {
