@@ -186,7 +186,7 @@ export async function explainQueries(
 
 /** The status of an answered request, as access logs put it after the URL. */
 const SUCCESS_AFTER_URL = /^(?: "?HTTP\/[\d.]+"?)? 200\b/;
-const CURL_COMMAND = /^[ \t]*(?:sudo )?curl /m;
+const CURL_COMMAND = /(?:^[ \t]*(?:(?:[$%>]|sudo|time) )*|\$\()curl /m;
 
 /** Whether a query comes from a log line that does not say that it was answered. */
 function mayHaveFailed({ anchor }: Query, text: string): boolean {

@@ -262,9 +262,11 @@ function fromServer(text: string): Measurement | undefined {
   return { ...request, ...named, by: 'server', text, ms, phase, until };
 }
 
-/** In the exceptions of the clients for Python, Java, JavaScript and .NET, client-go's retries, and access logs. */
+/** In the exceptions of the clients for Python, Java, JavaScript and .NET, and in client-go's retries. */
 const THROWN_STATUS =
-  /(?:Exception: \(|ResponseError: |\bcode=|HTTP-Code: |statusCode"?: ?|retry-reason: | "?HTTP\/[\d.]{1,3}"? )([45]\d\d)\b/;
+  /(?:Exception: \(|ResponseError: |\bcode=|HTTP-Code: |statusCode"?: ?|retry-reason: )([45]\d\d)\b/;
+/** An access log's status counts only right after the URL: its other lines are of other requests. */
+const STATUS_AFTER_URL = /^\S* "?HTTP\/[\d.]{1,3}"? ([45]\d\d)\b/;
 const DISCOVERY = /round_trippers.*https?:\/\/[^\s/]+(\/(?:apis?|openapi|version)\b[\w./-]{0,200})/;
 
 /** Reads a request's time or status from a client's log line or exception. `sent` is the last line with a URL. */
@@ -272,8 +274,9 @@ function fromClient(text: string, sent: string): Measurement | undefined {
   const ms = numberIn(/ in (\d{1,12}) milliseconds|\bmilliseconds"?[=:](\d{1,12})/, text);
   const lines = /https?:\/\//.test(text) ? text : `${sent}\n${text}`;
   if (ms === undefined) {
-    const code = numberIn(THROWN_STATUS, text);
-    const request = code === undefined ? undefined : findRequest(text);
+    const request = findRequest(text);
+    const fromUrl = request ? text.slice(text.indexOf(request.uri)) : '';
+    const code = numberIn(THROWN_STATUS, text) ?? numberIn(STATUS_AFTER_URL, fromUrl);
     const isOurs =
       code !== undefined &&
       (request !== undefined || /kubernetes\.client|k8s\.Autorest/.test(text));

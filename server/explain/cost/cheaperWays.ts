@@ -199,7 +199,10 @@ function bytesPerMatch(plan: CostedPlan, known: KnownObjects): number | undefine
   const { list, isFiltered, limit } = plan;
   // A larger page also sends the matches after this one, which were not measured.
   const isFullPage = typeof known.matchSizes === 'object' && known.matchSizes.keys === limit;
-  if (isFullPage && variesWidely(list.resource)) return undefined;
+  if (isFullPage && variesWidely(list.resource)) {
+    const { objects } = estimateCost({ ...plan.asked, toEnd: true }, plan.facts, known).sent;
+    if (objects?.high !== limit) return undefined;
+  }
   // The mean of all Secrets says little about those of a selector, such as Helm's large ones.
   const isSized = list.resource.name !== 'secrets' || !isFiltered || known.jsonBytes;
   const [read, sent] = [sizesOf(list.resource, known).json, sentSizes(list.resource, known).json];
@@ -290,7 +293,7 @@ function byIndex(from: Baseline): CheaperWay | undefined {
 
 function takesNamespace({ list: { resource, narrowed, asked }, index }: CostedPlan): boolean {
   if (resource.namespaced === false || narrowed.namespace !== '') return false;
-  return index === undefined && asked.from.kind === 'beginning' && !selectsState(asked);
+  return index === undefined && asked.from.kind === 'beginning';
 }
 
 function namespaceToName({ plan: { asked, way }, known }: Baseline): string | undefined {
@@ -323,6 +326,10 @@ function inNamedNamespace(from: Baseline): CheaperWay | undefined {
 function inNamespace(from: Baseline): CheaperWay | undefined {
   const { plan, known } = from;
   if (!takesNamespace(plan) || namespaceToName(from) !== undefined) return undefined;
+  // Most Pods meet these conditions, so they are no search for a state.
+  const livePods = /status\.phase(?:==?Running|!=Succeeded|!=Failed)\b/g;
+  const fieldSelector = plan.asked.fieldSelector.replace(livePods, '');
+  if (selectsState({ ...plan.asked, fieldSelector })) return undefined;
   const scans = plan.scansResource ? 'sending' : 'scanning and sending';
   const way = {
     name: 'oneNamespace',

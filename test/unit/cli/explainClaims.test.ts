@@ -62,6 +62,9 @@ it.each([
   ['heron "GET /api/v1/pods HTTP/1.1" - 200', true],
   ['heron "GET /version HTTP/1.1" 200 9\nheron gave up on url: /api/v1/pods', true],
   ['heron gave up on url: /api/v1/pods\nheron "GET /version HTTP/1.1" 200 9', true],
+  ['$ curl https://192.0.2.1/api/v1/pods', false],
+  ['time curl https://192.0.2.1/api/v1/pods', false],
+  ['PODS=$(curl https://192.0.2.1/api/v1/pods -s)', false],
   ['sudo curl https://192.0.2.1/api/v1/pods', false],
   ['set -e\ncurl https://192.0.2.1/api/v1/pods', false],
   ['heron ran curl https://192.0.2.1/api/v1/pods in vain', true],
@@ -88,6 +91,27 @@ it.each([
   const { stdout } = await runCommand(['explain', line]);
   expect(stdout).toMatch(new RegExp(`^A list of Pods in all namespaces got status ${status}`));
   expect(stdout).not.toContain('may have failed');
+});
+
+it.each([
+  'heron "GET /apis/birds.example/v1 HTTP/1.1" 503 9\nheron "GET /api/v1/pods HTTP/1.1" 200 9',
+  'heron "GET /api/v1/pods HTTP/1.1" 200 9\nheron "GET /favicon.ico HTTP/1.1" 404 9',
+  'heron "GET /api/v1/pods HTTP/1.1" 200 9\nheron "GET /api/v1/secrets HTTP/1.1" 403 9',
+])("does not give a list another request's status in %j", async (text) => {
+  expect((await explain(text)).answer).toMatch(/^Kubernetes .* answers this list/);
+});
+
+it.each([
+  ['status.phase=Running', true],
+  ['status.phase!=Succeeded,status.phase!=Failed', true],
+  ['status.phase!=Succeeded,status.phase!=Running', false],
+  ['status.phase=Failed', false],
+])('advises one namespace for Pods with %s: %s', async (selector, isAdvised) => {
+  const { stdout } = await runCommand([
+    'explain',
+    `kubectl get pods -A --field-selector ${selector}`,
+  ]);
+  expect(stdout.includes('In one namespace')).toBe(isAdvised);
 });
 
 it("says that a read in etcd's log may be the API server's own", async () => {

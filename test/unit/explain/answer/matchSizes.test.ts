@@ -38,11 +38,14 @@ describe('a sample', () => {
     }));
 
   /** A selector names first letters. The range's sample meets only the objects `a` and `z`. */
-  async function measure(query: string, { isSizeCheck = false, others = 10, budget = -1 } = {}) {
+  async function measure(
+    query: string,
+    { isSizeCheck = false, others = 10, budget = -1, facts = server, cCount = 20 } = {},
+  ) {
     const objects = [
       ...group('a', 3, others),
       ...group('b', 20, 100_000),
-      ...group('c', 20, 10),
+      ...group('c', cCount, 10),
       ...group('z', 3, others),
     ];
     const wholeReads: URLSearchParams[] = [];
@@ -66,8 +69,8 @@ describe('a sample', () => {
     };
     const source = new ApiServerSource({ get, close: () => undefined }, systemClock, budget);
     const options = { signal: new AbortController().signal, notice: () => undefined, isSizeCheck };
-    const list = await measureSource(parse(query), source, server, options);
-    return { ...summaryOf(query, list?.stored), wholeReads };
+    const list = await measureSource(parse(query), source, facts, options);
+    return { ...summaryOf(query, list?.stored, facts), wholeReads };
   }
 
   it.each(['-n shop', '-A'])('sizes large matches in three more lists, with %s', async (scope) => {
@@ -98,6 +101,12 @@ describe('a sample', () => {
     ['pods?labelSelector=c&limit=2', true],
   ])('allows larger pages after measuring one page of %s: %s', async (url, isSafe) => {
     expect(advisesLargerPages(await measure(`GET /api/v1/namespaces/shop/${url}`))).toBe(isSafe);
+  });
+
+  it('allows larger pages if the measured page has all matches', async () => {
+    const facts = gatherFacts([{ origin, version: 'v1.30.3' }]);
+    const url = 'GET /api/v1/namespaces/shop/configmaps?labelSelector=z&limit=3';
+    expect(advisesLargerPages(await measure(url, { facts, cCount: 1500 }))).toBe(true);
   });
 
   it("sizes all matches for a page after another query's token", async () => {
