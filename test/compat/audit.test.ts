@@ -30,6 +30,13 @@ it('knows every released reason', () => {
   expect(contract.reasons.filter((id) => reasonById(id) === undefined)).toEqual([]);
 });
 
+const etcdLine = JSON.stringify({
+  ts: '2026-05-04T09:00:04Z',
+  msg: 'apply request took too long',
+  took: '4s',
+  request: 'key:"/registry/events/" range_end:"/registry/events0" ',
+});
+
 describe('audit', () => {
   interface Audit {
     readonly from: string;
@@ -173,21 +180,17 @@ describe('audit', () => {
       'I0504 09:00:04.000000 1 trace.go:236] Trace[1]: "List" url:/api/v1/nodes,user-agent:crawler/2.0,verb:LIST (04-May-2026 09:00:00.000) (total time: 4000ms):\n',
       1,
     ],
-    [
-      'a line of etcd',
-      JSON.stringify({
-        ts: '2026-05-04T09:00:04Z',
-        msg: 'apply request took too long',
-        took: '4s',
-        request: 'key:"/registry/events/" range_end:"/registry/events0" ',
-      }),
-      1,
-    ],
+    ['a line of etcd', etcdLine, 1],
   ])('reads %s, and gives no all-clear for it', async (_, input, requests) => {
     expect(jsonOf(await run(['audit', '-', '-o', 'json'], input))).toMatchObject({
       total: { requests },
       status: expect.stringMatching(/^(?:trouble|unknown)$/) as string,
     });
+  });
+
+  it("keeps advice as a string in the rows of etcd's log", async () => {
+    const report = jsonOf(await run(['audit', '-', '-o', 'json'], etcdLine));
+    expectShape(report, { groups: [{ advice: 'string' }] });
   });
 
   it('reads the log of kube-apiserver from standard input', async () => {

@@ -386,10 +386,38 @@ describe('run', () => {
     expect(text).toContain(`\n${tables.getPrefix} `);
   });
 
+  const commands = [
+    'kubectl get pods -A -l app=nginx',
+    'GET /api/v1/pods?limit=2',
+    'list pods \\\n  --limit=1',
+  ];
+
+  it('runs each command of a file that has no ###', async () => {
+    const result = await ask(['run', '-', '-o', 'json'], commands.join('\n'));
+    const queries = jsonOf(result) as { line: number; list: Listed }[];
+    expect(queries.map(({ line }) => line)).toEqual([1, 2, 3]);
+    expect(queries.map(({ list }) => list.items.length)).toEqual([4, 2, 1]);
+  });
+
+  it('keeps its table of costs out of standard output', async () => {
+    const result = await ask(['run', '-', '-o', 'name'], commands.join('\n###\n'));
+    expect(outcome(result)).toBe(0);
+    expect(result.stdout).toMatch(/^(?:pod\/\S+\n){7}$/);
+  });
+
   it('runs no query from a file that has an error', async () => {
     const result = await ask(['run', 'findings.etcdlist']);
     expect(result).toMatchObject({ code: exitCodes.usage, stdout: '' });
   });
+});
+
+it('--verbose does not change the rows of get and run', async () => {
+  const query = 'pods -l app=nginx --limit=3';
+  const { stdout } = await ask(words(`get ${query} -oname`));
+  expect(lines(stdout)).toHaveLength(3);
+  const same = { code: exitCodes.done, stdout };
+  expect(await ask(words(`get ${query} -oname --verbose`))).toMatchObject(same);
+  expect(await ask(words('run - -oname --verbose'), `list ${query}`)).toMatchObject(same);
 });
 
 describe('usage', () => {

@@ -102,6 +102,16 @@ it('says otherServer in the receipt and in explain for an aggregated API', async
   expect(jsonOf(await run('explain crates -ojson'))).toMatchObject({ way: 'otherServer' });
 });
 
+it('explain has the sizes of the matches in matchSizes', async () => {
+  const { kubeconfig } = await startFakeCluster(pods, {}, ({ searchParams }) =>
+    searchParams.has('labelSelector') ? page(pods.slice(2, 4), {}) : undefined,
+  );
+  const args = [...words('explain pods -l app=web -ojson'), `--kubeconfig=${kubeconfig}`];
+  const explained = jsonOf(await cli.run(args));
+  expectShape(explained, { estimate: { stored: { matchSizes: contract.matchSizes } } });
+  expect(explained).toMatchObject({ estimate: { stored: { keys: 5, matchSizes: { keys: 2 } } } });
+});
+
 it.each([
   ['resources', '/api/v1'],
   ['lint -', '/pods'],

@@ -413,6 +413,9 @@ export const wholeExplanation: Shape = {
   cheaper: [{ ...each('string', 'name title saves changes format'), cost: 'object' }],
 };
 
+/** `estimate.stored.matchSizes` on a context, if the matches of a selector were measured. */
+export const matchSizes: Shape = { keys: 'number', jsonBytes: figure, metadataBytes: figure };
+
 /** The explanation of a watch, or of a list with `resourceVersion=0`. */
 export const informer: Shape = {
   informer: { form: 'string', bytesPerObject: figure, bytes: figure },

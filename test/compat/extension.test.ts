@@ -38,6 +38,7 @@ import laterHistory from './samples/history-1.1.0.json';
 import panelStates from './samples/panelStates.json';
 import savedSettings from './samples/settings.json';
 import kubeconfigStorage from './samples/storage-1.2.0.json';
+import passwordStorage from './samples/storage-1.3.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
 import { tempFolder } from '#test/tempFolder';
@@ -302,6 +303,25 @@ describe('data stored by a released version', () => {
   });
 });
 
+/** Lists the connections of a new window that has this storage, and these etcds in its settings. */
+async function restoreSources(
+  { globalState, workspaceState }: typeof kubeconfigStorage | typeof passwordStorage,
+  etcds: readonly object[] = [],
+) {
+  const { stamp } = globalState['etcdList.foundContexts'];
+  const { settings } = checkSettings((name) => (name === 'connections' ? etcds : undefined));
+  const parts = {
+    memory: remembered(workspaceState),
+    everywhere: remembered(globalState),
+    settings: { read: () => settings, toolsKubeconfig: vi.fn() },
+    isTrusted: () => true,
+    kubeconfig: { stamp: () => Promise.resolve(stamp), watch: () => undefined },
+  };
+  const connections = new Connections(parts as unknown as ConnectionsSetup);
+  await connections.contexts.find();
+  return connections.sources();
+}
+
 // The sample is from VS Code's storage, with its folders replaced.
 describe('data that 1.2.0 stored after a list on an opened kubeconfig', () => {
   const { globalState, workspaceState } = kubeconfigStorage;
@@ -313,20 +333,39 @@ describe('data that 1.2.0 stored after a list on an opened kubeconfig', () => {
   });
 
   it('has the contexts of both kubeconfigs, the current one and the last used one', async () => {
-    const { stamp, current } = globalState['etcdList.foundContexts'];
-    const parts = {
-      memory: remembered(workspaceState),
-      everywhere: remembered(globalState),
-      settings: { read: () => checkSettings(() => undefined).settings, toolsKubeconfig: vi.fn() },
-      isTrusted: () => true,
-      kubeconfig: { stamp: () => Promise.resolve(stamp), watch: () => undefined },
-    };
-    const connections = new Connections(parts as unknown as ConnectionsSetup);
-    await connections.contexts.find();
-    expect(connections.sources()).toMatchObject([
+    const { current } = globalState['etcdList.foundContexts'];
+    expect(await restoreSources(kubeconfigStorage)).toMatchObject([
       { source: workspaceState['etcdList.lastSource'] },
       { source: { kind: 'context', id: current }, isCurrent: true },
     ]);
+  });
+});
+
+// The sample is from VS Code's storage, with its folder replaced.
+describe('data that 1.3.0 stored after lists on an etcd with a password and on a context', () => {
+  const { globalState, workspaceState } = passwordStorage;
+  const etcd = { name: 'guarded', endpoints: ['127.0.0.1:46305'], user: 'reader' };
+
+  it('has the history, the last query and the columns', () => {
+    const memory = remembered(workspaceState);
+    expect(new History(memory).entries()).toEqual(workspaceState['etcdList.history']);
+    expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
+    const columns = new ColumnChoices(remembered(globalState));
+    expect(columns.all()).toEqual(globalState['etcdList.columns']);
+  });
+
+  it('has both connections, with the last used one first', async () => {
+    expect(await restoreSources(passwordStorage, [etcd])).toMatchObject([
+      { source: { kind: 'context', id: 'shop' } },
+      { source: { kind: 'etcd', id: 'guarded' } },
+    ]);
+  });
+
+  it('has the password under the same key', async () => {
+    const [savedKey] = globalState['etcdList.secrets'];
+    const get = (key: string) => Promise.resolve(key === savedKey ? 'correct horse' : undefined);
+    const secrets = new Secrets({ get, store: vi.fn(), delete: vi.fn() }, remembered(globalState));
+    expect(await secrets.get(etcd, 'password')).toBe('correct horse');
   });
 });
 
@@ -424,11 +463,24 @@ describe("the state of the panel's tab", () => {
     ]);
   });
 
-  it('of 1.3.0 restores the number of objects that the watch cache scans, as the history does', () => {
-    const { pinned, ...state } = panelStates['1.2.0 on a context'];
-    const entry = { ...pinned.entry, etcdCost: { ...pinned.entry.etcdCost, scanned: 60 } };
-    expect(open({ ...state, pinned: { entry } }).pinned?.scanned).toBe(60);
-    expect(new History(remembered({ 'etcdList.history': [entry] })).entries()).toEqual([entry]);
+  // The sample is from the same window as storage-1.3.0.json.
+  it("of 1.3.0 restores a context's scanned objects, and a pinned run on an etcd", () => {
+    const { run, pinned } = open(panelStates['1.3.0']);
+    expect(sentenceOf(run!)).toBe('5 Pods in 1 request to the API server · 7.2 kB · 90 ms');
+    expect(figuresOf(run!).scanned).toBe(60);
+    expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
+    expect(chartContent(run!, pinned)?.drawing).toMatchObject({
+      pages: [5, 10, 20, 25].map((keys) => ({ keys })),
+      pinned: [2, 4, 8, 16, 32, 64, 128].map((keys) => ({ keys })),
+    });
+  });
+
+  it("of 1.3.0 restores a pin as the user's own", () => {
+    expect(open(panelStates['1.3.0']).isPinAutomatic).toBe(false);
+  });
+
+  it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {
+    expect(open({ ...panelStates['1.3.0'], isPinAutomatic })).toMatchObject({ isPinAutomatic });
   });
 
   it('of 1.0.0 restores the new figures of a request and of the total', () => {

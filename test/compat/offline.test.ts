@@ -241,13 +241,21 @@ it('explain estimates the informer of a list with resourceVersion=0', async () =
   expectShape(jsonOf(result), contract.informer);
 });
 
-it('explain calls the advice of larger pages largerPages', async () => {
-  const figures = ['--keys=600', '--object-size=2kB', '-o', 'json'];
-  const result = await run(['explain', ...figures, 'kubectl get nodes --chunk-size=10']);
+it.each([
+  ['1.38', 'nodes'],
+  ['1.29', 'events -n web'],
+])('explain on Kubernetes %s advises largerPages for %s', async (version, list) => {
+  const facts = [`--kubernetes-version=${version}`, '--keys=600', '--object-size=2kB'];
+  const result = await run(['explain', ...facts, '-ojson', `kubectl get ${list} --chunk-size=10`]);
   expect(jsonOf(result)).toHaveProperty(
     'cheaper',
     expect.arrayContaining([expect.objectContaining({ name: 'largerPages' })]),
   );
+});
+
+it("explain has the way etcdCount for a count in etcd's log", async () => {
+  const line = 'key:"/registry/events/" range_end:"/registry/events0" count_only:true';
+  expect(jsonOf(await run(['explain', '-ojson', line]))).toMatchObject({ way: 'etcdCount' });
 });
 
 it("explain exits with 2 for another program's command", async () => {

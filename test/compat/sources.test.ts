@@ -234,7 +234,7 @@ describe('--snapshot', () => {
     expect(jsonOf(result)).toMatchObject({ data: { key: secret } });
   });
 
-  it('serve starts a receipt with the selector, and counts the matches', async () => {
+  it('serve prints a receipt with the selector, the requests and the matches', async () => {
     const serve = ['serve', '--snapshot=snapshot.db', '--receipt=json', '--', ...client];
     const { stderr } = await cli.run([...serve, '/api/v1/configmaps?labelSelector=!tier'], {
       cwd: dir,
@@ -244,6 +244,7 @@ describe('--snapshot', () => {
       list: { labelSelector: '!tier' },
       total: { returned: 1 },
     });
+    expectShape(recordsOf(stderr)['request'], contract.receipt.request);
   });
 
   writeFileSync(join(dir, 'cut.db'), shopSnapshot().subarray(0, -1));
