@@ -95,6 +95,17 @@ describeHelm("the release's namespace", (helm) => {
     ['Pods without a namespace', serving('shop', '')],
     ['Pods in it', serving('shop', OWN)],
     ['a Service in it', serving(OWN, 'shop')],
+    [
+      'a value that falls back to it',
+      serving('{{ .Values.ns | default .Release.Namespace }}', 'shop'),
+    ],
+    [
+      'Pods above an object in default',
+      {
+        ...serving('shop', ''),
+        'templates/deployment.yaml': `${deployment()}---\n${placed(service(undefined, '-b'), 'default')}`,
+      },
+    ],
     ['a monitor of another namespace', monitor('shop')],
     ['a monitor of it', { ...serving('shop', 'shop'), ...monitor(OWN) }],
     ['a Prometheus in another namespace', prometheus('{}')],
@@ -110,6 +121,26 @@ describeHelm("the release's namespace", (helm) => {
       'those of a monitor',
       { ...serving('depot', 'depot'), ...monitor('shop') },
       'in namespace depot',
+    ],
+    ['a Service in a written default', serving('default', 'shop'), 'in namespace shop'],
+    ['Pods in a written default', serving('shop', '"default"'), 'in namespace default'],
+    [
+      'a default from the values',
+      { ...serving('{{ .Values.ns }}', 'shop'), 'values.yaml': 'ns: default' },
+      'in namespace shop',
+    ],
+    [
+      'a monitor of a written default',
+      { ...serving('shop', 'shop'), ...monitor('default') },
+      'in namespace shop',
+    ],
+    [
+      'a monitor in a written default',
+      {
+        ...prometheus('{}'),
+        'templates/monitor.yaml': placed(monitor(OWN)['templates/monitor.yaml'], 'default'),
+      },
+      'skips the namespace default',
     ],
     ['a wrong label', serving(OWN, OWN, 'app: ovne'), 'app=oven'],
     ["a Prometheus' label", prometheus('{matchLabels: {team: a}}'), 'asks for team=a'],

@@ -96,7 +96,7 @@ export class RenderChecker {
     const diagnostics = found
       .filter((each) => !isUnread(each) && (isError(each) || !output.isInTest(each.span.start)))
       .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
-      .filter((each) => !this.assumesNamespace(each, ownerAt(summary, output, each.span.start)))
+      .filter((each) => !this.assumesNamespace(each, output))
       .filter((each) => !this.isForDependency(each, output, alone))
       .map((each) => {
         const origin = this.originOf(each, output, alone);
@@ -129,14 +129,20 @@ export class RenderChecker {
   }
 
   /** Whether a selector misses only in the namespace that we made up, because the user named none. */
-  private assumesNamespace(found: Diagnostic, owner: ObjectSummary | undefined): boolean {
-    const { code, omission, related } = found;
+  private assumesNamespace({ code, omission, related, span }: Diagnostic, output: Output): boolean {
     if (this.render.namespace !== undefined) return false;
     if (!omission?.isNamespace || omission.patchedKeys?.length) return false;
+    const owner = ownerAt(this.index.summaryOf(this.pathOf(output)), output, span.start);
     const asked = owner?.selections.flatMap((each) => each.matchNames?.names ?? each.namespace);
     const own = code === 'no-prometheus' ? [owner?.namespace] : (asked ?? []);
     const near = related?.[0] && this.objectAt(related[0]);
-    return [...own, near?.namespace].includes(RELEASE.namespace);
+    const nearOutput = [...this.render.analyses.keys()].find(
+      (it) => this.pathOf(it) === related?.[0]?.path,
+    );
+    const hasList = code !== 'no-prometheus' && owner?.selections.some((each) => each.matchNames);
+    const isChosen = output.isChosen(hasList ? 'matchNames' : 'namespace', owner?.offset ?? 0);
+    if (own.includes(RELEASE.namespace) && !isChosen) return true;
+    return near?.namespace === RELEASE.namespace && !nearOutput?.isChosen('namespace', near.offset);
   }
 
   /** Whether a missing dependency may bring the Pods that a selector misses, or the value that it lacks. */
