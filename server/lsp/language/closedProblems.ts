@@ -97,7 +97,8 @@ export class ClosedProblems {
 
   closed(uri: string): void {
     const path = localPath(uri);
-    if (path !== undefined && this.open.delete(path)) this.refresh([path]);
+    // A mark may depend on a kustomization or patch that the editor does not watch.
+    if (path !== undefined && this.open.delete(path)) this.refresh([path, ...this.shown.keys()]);
   }
 
   /** Schedules the check of the outdated files. Call it when the index has changed. */

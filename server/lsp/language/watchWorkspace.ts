@@ -75,8 +75,9 @@ export async function watchWorkspace(
   const changed = (paths: readonly string[]): void => {
     filesChanged(paths);
     charts.refresh(paths);
-    // The search skips these, but a patch may have any name.
-    for (const path of paths) if (!hasManifestExtension(path)) objects.setSaved(path, undefined);
+    // The search skips these, but a patch may have any name, and be in any folder.
+    for (const path of paths)
+      if (!hasManifestExtension(path) || !files.isSearched(path)) objects.setSaved(path, undefined);
     void readAgain(paths);
   };
   port.onDidChangeWatchedFiles(({ changes }) => changed(localPaths(changes)));

@@ -169,7 +169,7 @@ export class WorkspaceFiles {
     }
   }
 
-  private isSearched(path: string): boolean {
+  isSearched(path: string): boolean {
     return this.folders.some((folder) => {
       const below = relative(folder, path);
       const isSkipped = below.split(sep).some((name) => name === '..' || SKIPPED_FOLDERS.has(name));

@@ -218,3 +218,49 @@ describe('an edit updates the marks of another file', () => {
     expect(otherMarks()).not.toEqual(before);
   });
 });
+
+describe('a file that the search skips clears a mark', () => {
+  const patch = (path: string): string => `- {op: add, path: ${path}, value: orders}`;
+  const files = {
+    'a/a.yaml': pods('orders'),
+    'a/s.yaml': service({ name: 'orders' }, { app: 'ordres' }),
+    'a/vendor/p.yaml': patch('/spec/externalName'),
+    'a/kustomization.yaml': yamlOf({
+      resources: ['a.yaml', 's.yaml'],
+      patches: [{ path: 'vendor/p.yaml', target: { kind: 'Service' } }],
+    }),
+  };
+
+  test('at once, if the editor reports its change', async () => {
+    const editor = await start(files);
+    expect([...editor.marks.keys()]).toEqual(['a/s.yaml']);
+    editor.write('a/vendor/p.yaml', patch('/spec/selector/app'));
+    await editor.settle();
+    expect(editor.marks.size).toBe(0);
+  });
+
+  test('when any file is closed, if the editor does not watch it', async () => {
+    const editor = await start({
+      'a/a.yaml': yamlOf({
+        apiVersion: 'apps/v1',
+        kind: 'Deployment',
+        metadata: { name: 'orders' },
+        spec: {
+          template: {
+            metadata: { labels: { app: 'orders' } },
+            spec: { containers: [{ name: 'a', image: 'a' }] },
+          },
+        },
+      }),
+      'a/kustomization.yaml': 'resources: [a.yaml]',
+    });
+    const overlay = yamlOf({ resources: ['../a'], commonLabels: { app: 'orders' } });
+    writeFile(editor.root, 'prod/kustomization.yaml', overlay);
+    editor.type('notes.yaml', '');
+    await editor.settle();
+    expect([...editor.marks.keys()]).toEqual(['a/a.yaml']);
+    editor.close('notes.yaml');
+    await editor.settle();
+    expect(editor.marks.size).toBe(0);
+  });
+});
