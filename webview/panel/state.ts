@@ -192,8 +192,9 @@ const withPin = (state: PanelState, isPinAutomatic: boolean): PanelState =>
 function pinBeside(state: PanelState, query: ListQuery): PanelState['pinned'] {
   const { pinned, isPinAutomatic, resources } = state;
   if (!pinned || !isPinAutomatic) return pinned;
-  const before = fullResourceName(pinned.run.query, resources);
-  return before === fullResourceName(query, resources) ? pinned : null;
+  // `resources` is empty until the user enters the resource's box.
+  const names = [fullResourceName(pinned.run.query, resources), pinned.run.columns?.resource];
+  return names.includes(fullResourceName(query, resources)) ? pinned : null;
 }
 
 function withEtcdCost(state: PanelState, listId: string, etcdCost: EtcdCost): PanelState {

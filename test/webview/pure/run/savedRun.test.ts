@@ -110,6 +110,14 @@ describe('a pin', () => {
     },
   );
 
+  it('of Compare stays for the full name that the server gave an alias', () => {
+    const columns = { resource: 'deployments.apps', headers: [] };
+    const run = { ...doubling, query: { ...query, resource: 'deploy' }, columns };
+    const state = reduce(stateOf(run), { type: 'pinToCompare' });
+    for (const resource of ['deploy', 'deployments.apps'])
+      expect(pinAfter(state, { resource })).toMatchObject({ keys: 12_700 });
+  });
+
   it.each([
     ['the user made it', own],
     ['the user made it before Compare', reduce(own, { type: 'pinToCompare' })],
