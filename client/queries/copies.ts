@@ -25,9 +25,10 @@ export async function copyText(
   handle: ConnectionHandle,
 ): Promise<string> {
   const { context, kubeconfig, follow, usesContextNamespace } = request;
+  // A path names no cluster, so it can be copied during a switch.
   const source =
     context === undefined || form === 'etcdctl' || form === 'etcdList'
-      ? { handle }
+      ? { handle: form === 'apiPath' ? undefined : handle }
       : { handle: undefined, cluster: { context, kubeconfig }, usesContextNamespace };
   const commands = await lsp.request('etcdList/commands', { ...query, follow, ...source });
   const text = commands[form] ?? '';

@@ -102,6 +102,8 @@ export class Queries {
     const query = continuedAlone(one, this.runner.lastOf(one.file, handle));
     const chosen = form ?? (await chooseForm());
     if (chosen === undefined) return;
+    // A connection may have opened while the user chose, and it can change the query's namespace.
+    if (form === undefined && handle.number === null) return this.copy(argument, chosen);
     // These commands address the open connection.
     if (chosen === 'etcdctl' || chosen === 'etcdList') this.contexts.require(one.request, handle);
     const text = await copyText(this.setup.lsp, query, one.request, chosen, handle);

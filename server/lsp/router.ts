@@ -83,8 +83,10 @@ function checkHandle(params: unknown, holder: Holder): void {
   if (number === holder.connectionNumber) return;
   // If nothing is open, that is the reason to give.
   holder.required();
-  const place = number === null ? '' : ` on "${cellText(name)}"`;
-  throw badRequest(`The connection changed after this began${place}. Start it again.`);
+  if (number === null) throw badRequest('The connection was not open yet. Try again once it is.');
+  throw badRequest(
+    `The connection changed after this began on "${cellText(name)}". Start it again.`,
+  );
 }
 
 /** Throws `InvalidParamsError` if the value does not match the schema. */

@@ -41,5 +41,5 @@ it('reads nothing for a job that began without a connection', async () => {
   expect(kubectl).toMatch(/^kubectl get/);
   await expect(read(handle)).rejects.toThrow('Not connected');
   await open();
-  await expect(read(handle)).rejects.toThrow('changed after this began.');
+  await expect(read(handle)).rejects.toThrow('was not open yet');
 });

@@ -2,10 +2,13 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TextDocument } from 'vscode';
 import { LastRuns } from '#client/queries/lastRuns';
+import { Queries, type QueriesSetup } from '#client/queries/queries';
 import { ReceiptLenses } from '#client/queries/receiptLenses';
 import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
 import { RunMarks } from '#client/queries/runMarks';
 import { newQueryFile } from '#client/queries/saveQuery';
+import { takeHandle } from '#protocol/handle';
+import type { ConnectionStatus } from '#protocol/status';
 import { openQueries } from '#selectors/language/openDocument';
 import { diagnostics, fire, Range, window, workspace } from '#test/vscode/fake';
 import { connected, FakeServer, total } from '../support';
@@ -157,5 +160,35 @@ describe('a failed run', () => {
     workspace.textDocuments = [];
     new RunMarks().mark(chosen, failure);
     expect(marked()).toEqual([]);
+  });
+});
+
+describe('Copy as…', () => {
+  const connecting: ConnectionStatus = { state: 'connecting', name: 'next' };
+  const earlier: ConnectionStatus = { ...connected, connectionNumber: 99 };
+
+  it.each([
+    [
+      'uses a connection that opens while the user chooses',
+      'kubectl',
+      connecting,
+      connected,
+      takeHandle(connected),
+    ],
+    ['keeps the connection that it began on', 'kubectl', earlier, connected, takeHandle(earlier)],
+    ['needs no connection for an API path', 'apiPath', connecting, connecting, undefined],
+  ])('%s', async (_, form, before, after, handle) => {
+    const lsp = new FakeServer({
+      'etcdList/queries': () => fileOf(request()),
+      'etcdList/commands': () => ({ [form]: 'text' }),
+    });
+    const store: { status: ConnectionStatus } = { status: before };
+    window.showQuickPick.mockImplementation(() => {
+      store.status = after;
+      return Promise.resolve({ form });
+    });
+    const queries = new Queries({ lsp, status: store } as unknown as QueriesSetup);
+    await queries.copy({ uri, version: 1, index: 0 });
+    expect(lsp.asked.at(-1)?.params).toEqual({ ...request().query, follow: false, handle });
   });
 });
