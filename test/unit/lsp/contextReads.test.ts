@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CodeLens, Hover } from 'vscode-languageserver/node';
 import type { SelectorField } from '#protocol/check';
-import { startFakeCluster, type KubeJson } from '#test/apiServer/fakeCluster';
+import { HANG_UP, startFakeCluster, type KubeJson } from '#test/apiServer/fakeCluster';
 import { query, useServer, type StartOptions } from '#test/processes/lspClient';
 import { waitFor } from '#test/waitFor';
 import { startCommand } from '../../fault/sweep/command';
@@ -215,6 +215,7 @@ describe('a token without a prefix', () => {
     ['a Pod', 'Pod', 'a100', {}, ['default/pods']],
     ['a Node', 'Node', 'a100', {}, ['default/pods', '/nodes']],
     ['a Node, if Pods are refused', 'Node', 'a100', { pods: 403 }, ['default/pods', '/nodes']],
+    ['a Node, if Pods fail', 'Node', 'a100', { pods: 500 }, ['default/pods', '/nodes']],
     ['an Event', 'Event', 'a100', { nodes: 403 }, ['default/pods', '/nodes', 'default/events']],
     ['all namespaces', 'Event', 'default/a100', {}, ['default/pods', 'default/events']],
   ])('of %s is found', async (_, kind, key, failures, expected) => {
@@ -231,6 +232,21 @@ describe('a token without a prefix', () => {
     expect(markdown).toContain('nodes fails');
     expect(markdown).not.toContain('Refresh');
     expect(lists).toEqual(['default/pods', '/nodes']);
+  });
+
+  it('names the failure of Pods if Nodes are refused', async () => {
+    const { hoverToken, lists } = await connect([], { pods: 500, nodes: 403 });
+    expect(await hoverToken(`continue: ${tokenAfter('a100')}`)).toContain('pods fails');
+    expect(lists).toEqual(['default/pods', '/nodes']);
+  });
+
+  it.each([
+    ['login', 401],
+    ['connection', HANG_UP],
+  ])('is not looked up in Nodes after the %s has failed', async (_, pods) => {
+    const { hoverToken, lists } = await connect([], { pods });
+    expect(await hoverToken(`continue: ${tokenAfter('a100')}`)).toContain('Not checked');
+    expect(lists).not.toContain('/nodes');
   });
 
   it('has its revision checked if the user may list only Pods', async () => {

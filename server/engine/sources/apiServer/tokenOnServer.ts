@@ -1,5 +1,5 @@
 /** Checks a continue token through an API server: with lists of one name at the token's revision. */
-import { ClusterError, isForbidden } from './client/errors';
+import { ClusterError, isForbidden, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { utf8Lossy } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
@@ -49,10 +49,15 @@ export async function checkTokenOnServer(
   await server.context.readContext?.();
   const own = commonKeys(DEFAULT_ROOT, `${server.context.namespace ?? 'default'}/`);
   // Pods come first: most tokens are theirs, and few users may list Nodes.
-  const inPods = await checkInNamespace(lookup, token, own.slice(0, 1));
-  if (inPods !== undefined && inPods !== REVISION_ONLY) return inPods;
+  const inPods = await checkInNamespace(lookup, token, own.slice(0, 1)).catch((error: unknown) => {
+    // The token may be of a resource that still works.
+    if (error instanceof StatusError && error.kind !== 'login') return error;
+    throw error;
+  });
+  if (inPods && !(inPods instanceof StatusError) && inPods !== REVISION_ONLY) return inPods;
   return checkTokenInStore(lookup, token, search).catch(async (error: unknown) => {
     if (classifyRefusal(error) !== 'denied') throw error;
+    if (inPods instanceof StatusError) throw inPods;
     const result = (await checkInNamespace(lookup, token, own.slice(1))) ?? inPods;
     if (result !== undefined) return result;
     const message =
