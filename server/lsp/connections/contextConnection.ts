@@ -1,5 +1,5 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
-import { ClusterError, isForbidden } from '#engine/sources/apiServer/client/errors';
+import { ClusterError, isForbidden, isRefusal } from '#engine/sources/apiServer/client/errors';
 import { plainMessage } from '#engine/notices/failureText';
 import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '#protocol/status';
 import type { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
@@ -148,6 +148,8 @@ export class ContextConnection extends OpenConnection {
         return rangeStreamFrom(scrape);
       },
       (error: unknown) => {
+        // The side bar tries again after a failure that may be brief.
+        if (!isRefusal(error)) this.scraped = undefined;
         this.isMetricsForbidden = isForbidden(error);
         const why = this.isMetricsForbidden
           ? "Only the API server's metrics tell, and this user may not read /metrics."

@@ -48,6 +48,23 @@ it('forgets a 403 only after a read that proves the permission', async () => {
   expect(await isSentAfter(SHOP, [SHOP, 403], [`${SHOP}/web`, 200])).toBe(false);
 });
 
+it.each([
+  [500, 2],
+  [403, 1],
+  [404, 1],
+])('if /metrics answers %i, connecting and the side bar read it %i times', async (code, reads) => {
+  const { kubeconfig, requests } = await startFakeCluster([], {}, ({ pathname }) =>
+    pathname === '/metrics' ? [code, { kind: 'Status', code }] : undefined,
+  );
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+  await expect
+    .poll(() => client.request('etcdList/status', null))
+    .toMatchObject({ probing: false });
+  await client.request('etcdList/storedResources', null);
+  expect(requests.filter(({ url }) => url === '/metrics')).toHaveLength(reads);
+});
+
 it("reads the discovery once for the panel's resource box", async () => {
   const flow = { apiVersion: 'example.com/v1', kind: 'Flow', metadata: { name: 'a' } };
   const { kubeconfig, requests } = await startFakeCluster([flow]);
