@@ -477,6 +477,12 @@ describe('asking once', () => {
     await expect.poll(() => requests.filter(({ url }) => url === '/apis')).toHaveLength(2);
   });
 
+  it('repeats the discovery once for a changed label, which may break a new monitor', async () => {
+    const { later, open, requests } = await withService({});
+    await later(() => open('orders.yaml', orders({ tier: 'web' })));
+    await expect.poll(() => requests.filter(({ url }) => url === '/apis')).toHaveLength(2);
+  });
+
   it('reads /metrics once for the status bar and the side bar, and again at Refresh', async () => {
     const { client, requests } = await editor(SHOP);
     for (const reads of [1, 2]) {

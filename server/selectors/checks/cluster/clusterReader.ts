@@ -144,6 +144,8 @@ export class ClusterReader {
 
   /** Reads the monitors and policies of all namespaces: a changed label may break any of them. */
   async readOuterSelectors(): Promise<void> {
+    // The change may break a monitor whose kind was installed after the earlier discovery.
+    if (this.kinds === this.earlierKinds) this.kinds = undefined;
     const kinds = (await this.storedKinds()).filter((kind) => kind.crossesNamespaces);
     await this.inParallel(kinds, (kind) => this.read(kind, ALL, CLUSTER_LIMITS.withoutAsking));
   }
