@@ -23,7 +23,9 @@ export class SourceCommands {
       [commands.connect]: () => this.connect(),
       [commands.connectTo]: async (row: unknown) => {
         const source = sourceIn(row);
-        await (source ? connections.ensureOpen(source) : this.connect());
+        if (!source) await this.connect();
+        // A second click must not restart a login.
+        else if (!connections.isInUse(source)) await connections.ensureOpen(source);
       },
       [commands.connectDemo]: () => settled(connections.open(DEMO.source)),
       [commands.addConnection]: () => settled(connections.add()),

@@ -288,7 +288,7 @@ export class Connections {
   }
 
   /** Whether the source is open, or being opened. */
-  private isInUse(source: SourceId): boolean {
+  isInUse(source: SourceId): boolean {
     const { status, requested } = this;
     if (status.state !== 'connecting') return this.isOpen(source);
     return requested !== undefined && sameSource(requested, source);

@@ -27,6 +27,7 @@ function setup(names: readonly string[] = ['prod']) {
     requireTrust: vi.fn(),
     open: vi.fn(() => connected),
     ensureOpen: vi.fn(),
+    isInUse: vi.fn(() => false),
     removeKubeconfig: vi.fn(),
   };
   const handlers = new SourceCommands({ connections } as unknown as Services).handlers();
@@ -75,4 +76,11 @@ it('connects to a clicked row in the way that asks before it stops other work', 
   await handlers[commands.connectTo]({ source });
   expect(connections.ensureOpen.mock.calls).toEqual([[source]]);
   expect(connections.open).not.toHaveBeenCalled();
+});
+
+it('does not start again when a row is clicked while it connects', async () => {
+  const { connections, handlers } = setup();
+  connections.isInUse.mockReturnValue(true);
+  await handlers[commands.connectTo]({ source: contextSource('prod', FILE) });
+  expect(connections.ensureOpen).not.toHaveBeenCalled();
 });
