@@ -85,7 +85,7 @@ function checkHandle(params: unknown, holder: Holder): void {
   holder.required();
   if (number === null) throw badRequest('The connection was not open yet. Try again once it is.');
   throw badRequest(
-    `The connection changed after this began on "${cellText(name)}". Start it again.`,
+    `The connection changed after this began on "${cellText(name)}". Start it again. If it began at an object or a history, open that again first.`,
   );
 }
 

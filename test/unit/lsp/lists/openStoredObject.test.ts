@@ -32,7 +32,8 @@ it('refuses to open an object that was listed over another connection', async ()
   const calls = other.calls.length;
   expect((await refusalOf(open())).failure).toEqual({
     code: 'badRequest',
-    sentence: 'The connection changed after this began on "test". Start it again.',
+    sentence:
+      'The connection changed after this began on "test". Start it again. If it began at an object or a history, open that again first.',
   });
   const subject = { resource: 'pods', key };
   const history = client.request('etcdList/history', {
