@@ -106,6 +106,29 @@ describeHelm("the release's namespace", (helm) => {
         'templates/deployment.yaml': `${deployment()}---\n${placed(service(undefined, '-b'), 'default')}`,
       },
     ],
+    [
+      'Pods whose apiVersion is a value',
+      {
+        ...serving('shop', ''),
+        'templates/deployment.yaml': deployment().replace('apps/v1', '{{ .Values.api }}'),
+        'values.yaml': 'api: apps/v1',
+      },
+    ],
+    ['an empty value', serving('shop', '{{ .Values.ns | quote }}')],
+    [
+      'an annotation named namespace',
+      {
+        ...serving('shop', ''),
+        'templates/deployment.yaml': deployment().replace(
+          'metadata:\n',
+          'metadata:\n  annotations:\n    namespace: default\n',
+        ),
+      },
+    ],
+    [
+      'a monitor of default and of it',
+      { ...serving('shop', 'shop'), ...monitor(`default", "${OWN}`) },
+    ],
     ['a monitor of another namespace', monitor('shop')],
     ['a monitor of it', { ...serving('shop', 'shop'), ...monitor(OWN) }],
     ['a Prometheus in another namespace', prometheus('{}')],
@@ -127,6 +150,11 @@ describeHelm("the release's namespace", (helm) => {
     [
       'a default from the values',
       { ...serving('{{ .Values.ns }}', 'shop'), 'values.yaml': 'ns: default' },
+      'in namespace shop',
+    ],
+    [
+      'a quoted default from the values',
+      { ...serving('{{ $.Values.ns | quote }}', 'shop'), 'values.yaml': 'ns: default' },
       'in namespace shop',
     ],
     [

@@ -136,9 +136,8 @@ export class RenderChecker {
     const asked = owner?.selections.flatMap((each) => each.matchNames?.names ?? each.namespace);
     const own = code === 'no-prometheus' ? [owner?.namespace] : (asked ?? []);
     const near = related?.[0] && this.objectAt(related[0]);
-    const nearOutput = [...this.render.analyses.keys()].find(
-      (it) => this.pathOf(it) === related?.[0]?.path,
-    );
+    const outputs = [...this.render.analyses.keys()];
+    const nearOutput = outputs.find((each) => this.pathOf(each) === related?.[0]?.path);
     const hasList = code !== 'no-prometheus' && owner?.selections.some((each) => each.matchNames);
     const isChosen = output.isChosen(hasList ? 'matchNames' : 'namespace', owner?.offset ?? 0);
     if (own.includes(RELEASE.namespace) && !isChosen) return true;

@@ -1056,6 +1056,26 @@ describe('over TLS', () => {
       expect(await client.requireSameCluster().then(() => 'ok', String)).toMatch(expected);
     });
 
+    it.each([
+      ['impersonates a user', renewed, { as: 'admin' }],
+      ['impersonates other groups', { ...renewed, 'as-groups': ['dev'] }, { 'as-groups': ['ops'] }],
+      [
+        "changes its plugin's environment",
+        { exec: { ...exec, command: 'login' } },
+        { exec: { ...exec, command: 'login', env: [{ name: 'PROFILE', value: 'admin' }] } },
+      ],
+      ["reads another folder's token file", { tokenFile: 'token' }, {}],
+    ])('refuses a copied user that %s', async (_, user, changed) => {
+      const { file } = await start(user);
+      writeFileSync(join(dirname(file), 'token'), 'own');
+      write('token', 'other');
+      const env = { KUBECONFIG: join(home, 'earlier') + delimiter + file };
+      const client = connectTo('prod', options({ env }));
+      await client.readContext();
+      write('earlier', JSON.stringify({ users: [{ name: 'u', user: { ...user, ...changed } }] }));
+      await expect(client.requireSameCluster()).rejects.toThrow('another user');
+    });
+
     /** Reads `/api` once, and gets a 403. Each later read returns its token, or its error. */
     async function startForbidden(user: object) {
       const { url, requests } = await serveTls(user, ({ headers }, response, count) =>
