@@ -1,4 +1,4 @@
-/* Go and Rust programs, such as esbuild and rollup, get random bytes from bcryptprimitives.dll. Wine 8 lacks it. */
+/* Go and Rust programs, such as esbuild and Rolldown, get random bytes from bcryptprimitives.dll. Wine 8 lacks it. */
 #include <windows.h>
 #include <bcrypt.h>
 

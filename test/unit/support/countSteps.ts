@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createContext, runInContext } from 'node:vm';
 import { buildSync } from 'esbuild';
-import { parseAst } from 'vite';
+import { parseSync } from 'vite';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -39,7 +39,7 @@ function withCounters(code: string): string {
     for (const child of Object.values(value)) visit(child);
     if (isCounted && !isBlock) inserted.push({ at: body.end, text: isExpression ? ')' : '}' });
   };
-  visit(parseAst(code));
+  visit(parseSync('bundle.js', code, { preserveParens: false }).program);
   let result = '';
   let copied = 0;
   for (const { at, text } of inserted.sort((a, b) => a.at - b.at)) {
