@@ -88,7 +88,7 @@ export const BREADTH = [
   get('older-api-servers', ['get-kubernetes']),
   stage('versions', [], ['npm', 'run', 'test:versions']),
   tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
-    // Windows forbids a file name in the first. The others are in test/wine/leftOut.ts.
+    // Windows forbids a file name in the first. The others are in test/wine/leftOut.mts.
     skips: ['cli/lint.slow.test.ts', 'snapshot/snapshotFiles.test.ts', 'audit/log/files.test.ts'],
   }),
   tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {

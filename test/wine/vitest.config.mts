@@ -1,7 +1,7 @@
-/** The project's tests as they run under Wine: without those of `leftOut.ts`, and with the installed command. */
+/** The project's tests as they run under Wine: without those of `leftOut.mts`, and with the installed command. */
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import base from '../../vitest.config.mjs';
-import { leftOut } from './leftOut';
+import { leftOut } from './leftOut.mjs';
 
 /** Wine takes long to start a process and to look for a file. */
 const TIMEOUT_MS = 300_000;
