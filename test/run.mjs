@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, root, runNode } from '../scripts/setup.mjs';
+import { checkNodeForTests } from './support/runner/nodeForTests.mjs';
 import { closingLine, reportTo } from './support/runner/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/runner/stopwatch.mjs';
 import { v8Flags } from './support/runner/v8Flags.mjs';
@@ -11,6 +12,8 @@ const projects = ['unit', 'mocked', 'page', 'vectors', 'smoke'];
 // `minimal` prints only the failures and the summary.
 const reporters = ['minimal', './test/support/runner/progressReporter.mjs'];
 const report = process.env.ETCD_LIST_REPORT || join(root, 'build', 'reports', 'quick.json');
+
+checkNodeForTests();
 
 // A file that is named runs even if it is slow.
 if (process.argv.length === 2) process.env.TEST_SIZE ??= 'quick';
