@@ -129,7 +129,7 @@ describe('after npm install -g', () => {
 // This installs all packages and builds once more, so only `--all` runs it.
 if (isFull)
   it('npm install of the git URL builds an etcd-list that npx runs', () => {
-    npmIn('git', 'install', `git+${pathToFileURL(clone).href}`);
+    npmIn('git', 'install', '--allow-git=root', `git+${pathToFileURL(clone).href}`);
     const output = npmIn('git', 'exec', '--no-install', '--', 'etcd-list', '--version');
     expect(output.split('\n')).toContain(version);
   });
