@@ -353,6 +353,7 @@ describe('audit --requests', () => {
     ['--slow=100ms', 'quick slow'],
     ['--suffered --slow=5s', 'throttled failed'],
     ['--status=403,429', 'throttled refused'],
+    ['--suffered --slow=5s --status=500', 'failed'],
     ['--caller=failed', 'failed'],
     [`--since=${time(5)} --until=${time(25)}`, 'slow throttled'],
   ])('selects with %s', async (filter, programs) => {
@@ -407,7 +408,7 @@ describe('a reason that the server states', () => {
 
   it('is in the errors that explain prints for a line', async () => {
     const explained = jsonOf(await run(['explain', '-', '-o', 'json'], errorLine));
-    expectShape(explained, contract.errorExplanations);
+    expectShape(explained, [contract.errorExplanation]);
     expect(explained).toMatchObject([{ errors: [{ reason: 'etcd-no-leader' }] }]);
   });
 

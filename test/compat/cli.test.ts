@@ -217,6 +217,19 @@ describe('get', () => {
     expect(readFileSync(join(dir, 'scrape.txt'), 'utf8')).toBe(before);
   });
 
+  it('masks the values of a Secret without --show-secrets', async () => {
+    const dataOf = async (...args: string[]) => {
+      const { items } = jsonOf(
+        await ask([...words('get secrets --limit=1 -ojson'), ...args]),
+      ) as Listed;
+      return items[0]?.data ?? {};
+    };
+    const [masked, shown] = await Promise.all([dataOf(), dataOf('--show-secrets')]);
+    expectShape(Object.values(shown), ['string']);
+    expect(Object.keys(masked)).toEqual(Object.keys(shown));
+    for (const [key, value] of Object.entries(shown)) expect(masked[key]).not.toBe(value);
+  });
+
   it('lists the keys of a prefix', async () => {
     const result = await ask(['get', '/registry/pods/', '--limit=1']);
     expect(header(result)).toBe(tables.getPrefix);
@@ -399,6 +412,15 @@ describe('run', () => {
     expect(queries.map(({ list }) => list.items.length)).toEqual([4, 2, 1]);
   });
 
+  it('gives a name to the next command in a file that has no ###', async () => {
+    const result = await ask(
+      ['run', '-', '-o', 'json'],
+      commands.join('\n').replace('GET', '# @name two\nGET'),
+    );
+    const queries = jsonOf(result) as { name?: string }[];
+    expect(queries.map(({ name }) => name)).toEqual([undefined, 'two', undefined]);
+  });
+
   it('keeps its table of costs out of standard output', async () => {
     const result = await ask(['run', '-', '-o', 'name'], commands.join('\n###\n'));
     expect(outcome(result)).toBe(0);
@@ -408,6 +430,42 @@ describe('run', () => {
   it('runs no query from a file that has an error', async () => {
     const result = await ask(['run', 'findings.etcdlist']);
     expect(result).toMatchObject({ code: exitCodes.usage, stdout: '' });
+  });
+
+  /** The exit code of `run -o json`, the lines that gave a list, and those that gave an error. */
+  async function runLines(file: readonly string[], ...args: string[]) {
+    const { code, stdout } = await ask(['run', '-', '-ojson', ...args], file.join('\n'));
+    const queries = JSON.parse(stdout) as { line: number }[];
+    const linesWith = (field: string) =>
+      queries.filter((query) => field in query).map(({ line }) => line);
+    return { code, lists: linesWith('list'), errors: linesWith('error') };
+  }
+
+  const nodes = 'kubectl get nodes';
+
+  it.each([
+    ['fences', ['```sh', nodes, '```'], 2],
+    ['a prompt', [`$ ${nodes}`], 1],
+    ['words that end a block of a script', [nodes, 'fi', 'done'], 1],
+  ])('runs a file with %s, which also passes lint', async (_, file, line) => {
+    expect(await runLines(file)).toEqual({ code: exitCodes.done, lists: [line], errors: [] });
+    writeFileSync(join(dir, 'runbook.etcdlist'), file.join('\n'));
+    expect(outcome(await run(['lint', 'runbook.etcdlist']))).toBe(0);
+  });
+
+  it('--keep-going runs the valid queries of a file with an error, and exits with 2', async () => {
+    const result = await runLines([nodes, "list pods -l 'tier notin (db'", nodes], '--keep-going');
+    expect(result).toEqual({ code: exitCodes.usage, lists: [1, 3], errors: [2] });
+  });
+
+  it('--keep-going runs no command of a here-document', async () => {
+    const file = ['ssh bastion <<END', 'kubectl get secrets -A', 'END', nodes];
+    expect(await runLines(file, '--keep-going')).toMatchObject({ lists: [4] });
+  });
+
+  it('--keep-going stops at a line that changes the cluster', async () => {
+    const result = await runLines([nodes, 'kubectx staging', nodes], '--keep-going');
+    expect(result).toEqual({ code: exitCodes.usage, lists: [1], errors: [2] });
   });
 });
 

@@ -1,9 +1,10 @@
 /** What a list on a context sends, what its receipt says about etcd's pages, and failed reads. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
 import { startFakeCluster, type Override } from '#test/apiServer/fakeCluster';
+import { makeCertificates } from '#test/network/certificates';
 import { namespace, service } from '#test/objects/kubeObjects';
 import { cli } from '#test/processes/cli';
 import * as contract from './contract';
@@ -149,6 +150,35 @@ it("lint has a failed list's error in its JSON", async () => {
   const { kubeconfig } = await startFakeCluster([namespace('shop')], { services: 500 });
   const { stdout } = await cli.run(['lint', '-n', 'shop', '-ojson', `--kubeconfig=${kubeconfig}`]);
   expectShape(JSON.parse(stdout), { cluster: { error: 'string' } });
+});
+
+describe("the check of an API server's certificate", () => {
+  const certificates = makeCertificates();
+  afterAll(() => certificates.remove());
+
+  async function getPods(authority: string, env: Record<string, string> = {}) {
+    const { url, requests } = await startFakeApiServer((_, response) => {
+      response.end(JSON.stringify(page(pods.slice(0, 1), {})[1]));
+    }, certificates);
+    const kubeconfig = join(dir, 'tls-kubeconfig');
+    const cluster = { server: url, 'certificate-authority': authority };
+    writeFileSync(kubeconfig, kubeconfigText(cluster, { token: 'of-the-user' }));
+    const args = ['get', 'pods', '-oname', `--kubeconfig=${kubeconfig}`];
+    // Without kubectl, which would try again.
+    return { ...(await cli.run(args, { env: { ...env, PATH: '' } })), requests };
+  }
+
+  it("accepts the server's own certificate as the authority", async () => {
+    const result = await getPods(certificates.serverCert);
+    expect([outcome(result), result.stdout]).toEqual([0, 'pod/a\n']);
+  });
+
+  it('stays on with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
+    const { code, requests } = await getPods(certificates.wrongCa, {
+      NODE_TLS_REJECT_UNAUTHORIZED: '0',
+    });
+    expect([code, requests.length]).toEqual([contract.exitCodes.failed, 0]);
+  });
 });
 
 it.each([

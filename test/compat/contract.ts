@@ -71,6 +71,7 @@ export const flags = {
     '-n web --namespace=web --revision=1 --show-secrets --skip-unreadable --verbose -y --yes',
   ),
   doctor: [],
+  probe: [],
   resources: words('--storage -y --yes -o table --output=table --skip-unreadable'),
   mcp: [],
   lsp: words('--helm'),
@@ -85,7 +86,7 @@ export const connectionFlags = words(`
   --dial-timeout=5s --command-timeout=30s --root=/registry --serializable --byte-budget=64MiB
   --from-manifest=kube-apiserver.yaml --encryption-config=encryption.yaml`);
 
-/** Commands that take the connection flags. All but `doctor` take `--snapshot` too. */
+/** Commands that take the connection flags. */
 export const connectingCommands = [
   'get',
   'run',
@@ -96,12 +97,16 @@ export const connectingCommands = [
   'recover',
   'audit',
   'doctor',
+  'probe',
   'resources',
   'overview',
   'mcp',
   'serve',
   'lint',
 ] as const;
+
+/** All others of them take `--snapshot` too. */
+export const liveOnlyCommands = words('doctor probe');
 
 export const contextFlags = words('--context=prod --kubeconfig=kubeconfig');
 
@@ -421,13 +426,18 @@ export const informer: Shape = {
   informer: { form: 'string', bytesPerObject: figure, bytes: figure },
 };
 
-/** The explanations of error lines. */
-export const errorExplanations: Shape = [
-  {
-    ...each('string', 'answer basis reason'),
-    errors: [each('string', 'reason name fault summary meaning advice')],
-  },
-];
+/** The explanation of an error line or a status. */
+export const errorExplanation: Shape = {
+  ...each('string', 'answer basis reason'),
+  errors: [each('string', 'reason name fault summary meaning advice')],
+};
+
+/** Statuses and quoted parts of errors, with the `basis` and one `reason` among the `errors`. */
+export const explainedErrors = [
+  ['410 Gone', 'guessed', 'list-expired'],
+  ['Forbidden', 'guessed', 'missing-permission'],
+  ['too old resource version', 'stated', 'revision-too-old'],
+] as const;
 
 /** The explanations of lines that say how long a request took. */
 export const measuredExplanations: Shape = [
@@ -537,6 +547,8 @@ export const viewTypes = words('panel overview usage audit metrics compare diagn
 
 export const keybinding = { command: 'etcdList.runQuery', key: 'ctrl+enter', mac: 'cmd+enter' };
 
+export const nextPageKey = { key: 'PageDown', altKey: true };
+
 /** For `when` in people's own key bindings. */
 export const contextKey = 'etcdList.connected';
 
@@ -597,6 +609,8 @@ export const featureGates = words(`
   ConsistentGetFromCache ShardedListAndWatch`);
 
 export const language = { id: 'etcdlist', extension: '.etcdlist' };
+/** For `[etcdlist-results]` in people's own settings. */
+export const resultsLanguage = 'etcdlist-results';
 export const yamlFiles = words('*.etcdlist.yaml *.etcdlist.yml');
 export const projectFiles = words('.etcd-list.yaml .etcd-list.yml');
 export const snippets = ['kubectl', 'GET', 'list', 'list prefix', '###', 'pages'];

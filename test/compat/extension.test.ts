@@ -29,6 +29,10 @@ import { reservePort } from '#test/network/ports';
 import { figuresOf, figureTexts } from '../../webview/panel/run/pinnedRun';
 import { readSaved } from '../../webview/panel/savedState';
 import { initialState } from '../../webview/panel/state';
+import type { PanelState } from '../../webview/panel/panelState';
+import { freshRun } from '../../webview/panel/run/run';
+import { Store } from '../../webview/panel/store';
+import { connectNextPage } from '../../webview/panel/views/rows/nextPageKey';
 import { sentenceOf } from '../../webview/panel/run/totalsText';
 import { programs } from '#test/processes/programs';
 import { waitFor } from '#test/waitFor';
@@ -39,6 +43,7 @@ import panelStates from './samples/panelStates.json';
 import savedSettings from './samples/settings.json';
 import kubeconfigStorage from './samples/storage-1.2.0.json';
 import passwordStorage from './samples/storage-1.3.0.json';
+import threeSourcesStorage from './samples/storage-1.4.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
 import { tempFolder } from '#test/tempFolder';
@@ -80,9 +85,8 @@ describe('the package', () => {
   it('keeps its identity and its program', () => {
     const { name, publisher, bins } = contract.program;
     expect(manifest).toMatchObject({ name, publisher });
-    expect(manifest.bin).toMatchObject(
-      Object.fromEntries(bins.map((bin) => [bin, './dist/cli/main.js'])),
-    );
+    const path: unknown = expect.stringMatching(/^(?:\.\/)?dist\/cli\/main\.js$/);
+    expect(manifest.bin).toMatchObject(Object.fromEntries(bins.map((bin) => [bin, path])));
     expect(readFileSync(programs.cli, 'utf8')).toMatch(/^#!/);
     expect(existsSync(join(root, manifest.main))).toBe(true);
   });
@@ -131,6 +135,10 @@ describe('commands, keys and files', () => {
       .filter((one) => one.language === id)
       .flatMap(({ path }) => Object.values(readJson(path) as Record<string, { prefix: string }>));
     expect(snippets.map(({ prefix }) => prefix)).toEqual(expect.arrayContaining(contract.snippets));
+  });
+
+  it('keeps the language of the results of Run all', () => {
+    expect(contributes.languages.map(({ id }) => id)).toContain(contract.resultsLanguage);
   });
 
   it('keeps a schema for both names of the project file', () => {
@@ -305,7 +313,10 @@ describe('data stored by a released version', () => {
 
 /** Lists the connections of a new window that has this storage, and these etcds in its settings. */
 async function restoreSources(
-  { globalState, workspaceState }: typeof kubeconfigStorage | typeof passwordStorage,
+  {
+    globalState,
+    workspaceState,
+  }: typeof kubeconfigStorage | typeof passwordStorage | typeof threeSourcesStorage,
   etcds: readonly object[] = [],
 ) {
   const { stamp } = globalState['etcdList.foundContexts'];
@@ -341,33 +352,48 @@ describe('data that 1.2.0 stored after a list on an opened kubeconfig', () => {
   });
 });
 
-// The sample is from VS Code's storage, with its folder replaced.
-describe('data that 1.3.0 stored after lists on an etcd with a password and on a context', () => {
-  const { globalState, workspaceState } = passwordStorage;
-  const etcd = { name: 'guarded', endpoints: ['127.0.0.1:46305'], user: 'reader' };
+// The samples are from VS Code's storage, with their folders replaced.
+describe.each([
+  ['1.3.0', passwordStorage, '127.0.0.1:46305', []],
+  [
+    '1.4.0',
+    threeSourcesStorage,
+    '127.0.0.1:43903',
+    [{ id: 'depot', kubeconfig: '/clusters/depot.yaml' }],
+  ],
+])(
+  'data that %s stored after lists on an etcd with a password and on contexts',
+  (_, stored, endpoint, opened) => {
+    const { globalState, workspaceState } = stored;
+    const etcd = { name: 'guarded', endpoints: [endpoint], user: 'reader' };
 
-  it('has the history, the last query and the columns', () => {
-    const memory = remembered(workspaceState);
-    expect(new History(memory).entries()).toEqual(workspaceState['etcdList.history']);
-    expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
-    const columns = new ColumnChoices(remembered(globalState));
-    expect(columns.all()).toEqual(globalState['etcdList.columns']);
-  });
+    it('has the history, the last query and the columns', () => {
+      const memory = remembered(workspaceState);
+      expect(new History(memory).entries()).toEqual(workspaceState['etcdList.history']);
+      expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
+      const columns = new ColumnChoices(remembered(globalState));
+      expect(columns.all()).toEqual(globalState['etcdList.columns']);
+    });
 
-  it('has both connections, with the last used one first', async () => {
-    expect(await restoreSources(passwordStorage, [etcd])).toMatchObject([
-      { source: { kind: 'context', id: 'shop' } },
-      { source: { kind: 'etcd', id: 'guarded' } },
-    ]);
-  });
+    it('has all connections, with the last used one first', async () => {
+      expect(await restoreSources(stored, [etcd])).toMatchObject([
+        { source: { kind: 'context', id: 'shop' } },
+        { source: { kind: 'etcd', id: 'guarded' } },
+        ...opened.map((context) => ({ source: { kind: 'context', ...context } })),
+      ]);
+    });
 
-  it('has the password under the same key', async () => {
-    const [savedKey] = globalState['etcdList.secrets'];
-    const get = (key: string) => Promise.resolve(key === savedKey ? 'correct horse' : undefined);
-    const secrets = new Secrets({ get, store: vi.fn(), delete: vi.fn() }, remembered(globalState));
-    expect(await secrets.get(etcd, 'password')).toBe('correct horse');
-  });
-});
+    it('has the password under the same key', async () => {
+      const [savedKey] = globalState['etcdList.secrets'];
+      const get = (key: string) => Promise.resolve(key === savedKey ? 'correct horse' : undefined);
+      const secrets = new Secrets(
+        { get, store: vi.fn(), delete: vi.fn() },
+        remembered(globalState),
+      );
+      expect(await secrets.get(etcd, 'password')).toBe('correct horse');
+    });
+  },
+);
 
 describe("the state of the panel's tab", () => {
   const open = (state: unknown) =>
@@ -473,6 +499,18 @@ describe("the state of the panel's tab", () => {
     expect(open(panelStates['1.3.0']).isPinAutomatic).toBe(false);
   });
 
+  // The sample is from the same window as storage-1.4.0.json.
+  it("of 1.4.0 restores a run on a context, and the user's pin of a run on an etcd", () => {
+    const { run, pinned, isPinAutomatic } = open(panelStates['1.4.0']);
+    expect(figuresOf(run!).scanned).toBe(60);
+    expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
+    expect(chartContent(run!, pinned)?.drawing).toMatchObject({
+      pages: [5, 10, 20, 25].map((keys) => ({ keys })),
+      pinned: [2, 4, 8, 16, 32, 64, 128].map((keys) => ({ keys })),
+    });
+    expect(isPinAutomatic).toBe(false);
+  });
+
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {
     expect(open({ ...panelStates['1.3.0'], isPinAutomatic })).toMatchObject({ isPinAutomatic });
   });
@@ -485,6 +523,25 @@ describe("the state of the panel's tab", () => {
     const saved = { ...state, run: { entry: { ...run.entry, requests, total } } };
     expect(open(saved).run).toMatchObject({ requests, total });
   });
+});
+
+it('the panel keeps the key that fetches the next page', () => {
+  const page = new EventTarget();
+  vi.stubGlobal('document', page);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const state = initialState();
+  const { total } = history.entries().at(-1)!;
+  const run = {
+    ...freshRun('first', state.query, false, '', 1),
+    phase: 'done',
+    total: { ...total, continue: 'next' },
+  };
+  const status = { state: 'connected', connectionNumber: 1 };
+  const store = new Store({ ...state, status, run } as PanelState);
+  const nextPage = vi.fn();
+  connectNextPage({ store, nextPage }, new AbortController().signal);
+  page.dispatchEvent(Object.assign(new Event('keydown'), contract.nextPageKey));
+  expect(nextPage).toHaveBeenCalledOnce();
 });
 
 describe('exported files', () => {

@@ -66,8 +66,32 @@ it('counts a selector as not checked if its Pods may come from a remote base', a
   });
 });
 
+it('counts the selectors of a Kustomize build with over 2,000 objects as not checked', async () => {
+  mkdirSync(join(dir, 'large'));
+  const pod = (name: number) =>
+    `apiVersion: v1\nkind: Pod\nmetadata: {name: db-${name}, labels: {app: db}}\n`;
+  const objects = [service('db', 'db'), ...Array.from({ length: 2000 }, (_, name) => pod(name))];
+  writeFileSync(join(dir, 'large/db.yaml'), objects.join('---\n'));
+  writeFileSync(
+    join(dir, 'large/kustomization.yaml'),
+    'namespace: shop\nresources: [db.yaml]\nlabels: [{pairs: {team: a}, includeSelectors: true}]\n',
+  );
+  expect(jsonOf(await lint(['large', '--severity=remark', '-ojson']))).toMatchObject({
+    coverage: { matched: 0, notChecked: 1 },
+    findings: [{ file: join('large', 'kustomization.yaml'), code: 'not-checked' }],
+  });
+});
+
+it('reports the 10,001st command of a query file as not checked', async () => {
+  writeFileSync(join(dir, 'long.etcdlist'), 'list nodes\n'.repeat(10_001));
+  expect(jsonOf(await lint(['long.etcdlist', '--severity=remark', '-ojson']))).toMatchObject({
+    findings: [{ code: 'not-checked', start: { line: 10_001 } }],
+  });
+});
+
 it('--helm exits with 2 if Helm is not installed', async () => {
-  const { code, stderr } = await lint(['--helm', 'project/chart'], { PATH: dir });
+  const values = ['--values', 'project/ci/prod.yaml', '--set', 'replicas=2'];
+  const { code, stderr } = await lint(['--helm', 'project/chart', ...values], { PATH: dir });
   expect(code).toBe(exitCodes.usage);
   expect(stderr).toMatch(/\shelm\b/i);
 });

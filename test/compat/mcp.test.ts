@@ -70,6 +70,14 @@ it('mcp answers with isError without a cluster, and for a missing file', async (
   expect(await mcp.call('audit', { files: ['missing.jsonl'] })).toMatchObject({ isError: true });
 });
 
+it('explain of mcp gives the usual causes of a status', async () => {
+  const mcp = await connectMcp(['mcp'], { cwd: dir });
+  onTestFinished(() => mcp.client.close());
+  const { isError, json } = await mcp.call('explain', { query: '410 Gone' });
+  expect(isError).toBe(false);
+  expectShape(json, { answers: [{ answer: 'string', errors: [{ reason: 'string' }] }] });
+});
+
 it('mcp answers from a damaged snapshot, with a warning', async () => {
   writeFileSync(join(dir, 'cut.db'), shopSnapshot().subarray(0, -1));
   const mcp = await connectMcp(['mcp', '--snapshot=cut.db'], { cwd: dir });

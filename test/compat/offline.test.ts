@@ -31,7 +31,7 @@ describe('flags', () => {
 
   it.each(contract.connectingCommands)('%s accepts all of them', async (command) => {
     const all = [...flags[command], ...contract.connectionFlags];
-    if (command !== 'doctor') all.push('--snapshot=snapshot.db');
+    if (!contract.liveOnlyCommands.includes(command)) all.push('--snapshot=snapshot.db');
     await expectKnown([command, ...all]);
   });
 
@@ -46,7 +46,7 @@ describe('flags', () => {
     const all: string[] = [...own];
     if (contract.connectingCommands.some((name) => name === command)) {
       all.push(...contract.connectionFlags);
-      if (command !== 'doctor') all.push('--snapshot');
+      if (!contract.liveOnlyCommands.includes(command)) all.push('--snapshot');
     }
     const [, more] =
       Object.entries(contract.contextCommands).find(([name]) => name === command) ?? [];
@@ -61,6 +61,11 @@ describe('flags', () => {
   it('token check --help names those of a context', async () => {
     const { stdout } = await run(['token', 'check', '--help']);
     for (const flag of contract.contextFlags) expect(stdout).toContain(flag.split('=')[0]);
+  });
+
+  it('--version prints the version on standard output', async () => {
+    const result = await run(['--version']);
+    expect([outcome(result), result.stdout]).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+/)]);
   });
 
   it('help names every command', async () => {
@@ -235,10 +240,17 @@ it.each(Object.entries(contract.waysByVersion))(
   },
 );
 
+it('explain knows that Events have no watch cache in Kubernetes 1.37', async () => {
+  const query = 'list events -l tier=db --limit=20';
+  const result = await run(['explain', '-ojson', '--kubernetes-version=1.37', query]);
+  expect(jsonOf(result)).toMatchObject({ way: 'etcdPages' });
+});
+
 it('explain estimates the informer of a list with resourceVersion=0', async () => {
   const figures = ['--keys=300', '--object-size=4kB', '-o', 'json'];
   const result = await run(['explain', ...figures, 'GET', '/api/v1/nodes?resourceVersion=0']);
   expectShape(jsonOf(result), contract.informer);
+  expectShape(jsonOf(result), { cost: { largestReply: 'object' } });
 });
 
 it.each([
@@ -258,9 +270,40 @@ it("explain has the way etcdCount for a count in etcd's log", async () => {
   expect(jsonOf(await run(['explain', '-ojson', line]))).toMatchObject({ way: 'etcdCount' });
 });
 
-it("explain exits with 2 for another program's command", async () => {
-  const result = await run(['explain', 'helm list -A']);
-  expect(result).toMatchObject({ code: exitCodes.usage, stdout: '' });
+it.each([
+  ["another program's command", 'helm list -A'],
+  ['a number with a word that is no resource', '7 warnings'],
+  ['a label alone', 'example.com/team=billing'],
+])('explain exits with 2 for %s', async (_, text) => {
+  expect(await run(['explain', text])).toMatchObject({ code: exitCodes.usage, stdout: '' });
+});
+
+it.each(contract.explainedErrors)(
+  'explain of "%s" exits with 0, and has the basis %s and the reason %s',
+  async (text, basis, reason) => {
+    const explained = jsonOf(await run(['explain', '-ojson', text]));
+    expectShape(explained, contract.errorExplanation);
+    const errors: unknown = expect.arrayContaining([expect.objectContaining({ reason })]);
+    expect(explained).toMatchObject({ basis, errors });
+  },
+);
+
+it("explain takes the name of a status for a resource if a list's flag follows", async () => {
+  expectShape(jsonOf(await run(['explain', '-ojson', 'forbidden', '-A'])), contract.explanation);
+});
+
+it.each([
+  ['events -A --field-selector reason=BackOff', 'string'],
+  ['pods -A', 'missing'],
+])('explain of kubectl get %s has a noSaving that is %s', async (list, noSaving) => {
+  const result = await run([
+    'explain',
+    '-ojson',
+    '--keys=3000',
+    '--object-size=5kB',
+    `kubectl get ${list}`,
+  ]);
+  expectShape(jsonOf(result), { noSaving });
 });
 
 it('explain says what a pasted line measured', async () => {

@@ -72,6 +72,19 @@ it('prints a namespace at a revision, with volumes retained and jobs suspended',
   expect(result.stdout).not.toContain('former-');
 });
 
+it('prints one object as it was at a revision', async () => {
+  const { recover } = await startShop();
+  const result = await recover('configmaps', 'menu', '--revision=7');
+  expect([outcome(result), parse(result.stdout)]).toMatchObject([0, { data: { drink: 'tea' } }]);
+});
+
+it("prints a volume by its name, retained and without its claim's uid", async () => {
+  const { recover } = await startShop();
+  const { stdout } = await recover('persistentvolumes', 'disk');
+  expect(parse(stdout)).toMatchObject({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+  expect(stdout).not.toContain('former-');
+});
+
 it('prints the old version that the resource names', async () => {
   const { recover } = await startShop();
   const { stdout } = await recover('cronjobs.v1beta1.batch', 'report');

@@ -260,6 +260,13 @@ it('get --revision exits with 3 for a compacted revision', async () => {
   expect(result).toMatchObject({ code: contract.exitCodes.expired, stdout: '' });
 });
 
+it('history begins at the revision of the last compaction', async () => {
+  const { store, endpoint } = await startEtcd();
+  store.compact(10n);
+  const args = ['history', 'secret', 'plain', '-n', 'shop', '-ojson', `--endpoints=${endpoint}`];
+  expect(jsonOf(await cli.run(args))).toMatchObject({ oldestRevision: '10' });
+});
+
 it('get -w prints one line of JSON for each event, masks Secrets, and counts the changes', async () => {
   const { store, endpoint } = await startEtcd();
   const metadata = { name: 'db', namespace: 'web' };
