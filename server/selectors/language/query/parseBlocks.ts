@@ -79,8 +79,10 @@ function cutBlock(text: string, whole: Block, queries: readonly PlacedCommand[])
 
 /** A log line, as kubectl prints with `-v=6` and above. */
 const LOG_LINE = /^[IWEF]\d{4} \d{2}:\d{2}:/;
-/** A flag or a parameter. Without it, the request above might read far more than was meant. */
-const LOOSE_OPTION = /^(?:--?[A-Za-z]|[?&]\w+=)/;
+/** A flag, a parameter or a selector's rest. Without it, the request above might read far more than was meant. */
+const LOOSE_OPTION = /^(?:\p{Dash}{1,2}[A-Za-z]|[?&]\w+=|(?:\w+Selector|limit)=\S*$|, ?\w)/u;
+/** A shell's prompt before the flags of a continued line. As a redirection, it would drop them. */
+const SECOND_PROMPT = /^[ \t]*>[ \t]+-/m;
 /** Enough characters to recognize a line. */
 const START_LENGTH = 200;
 
@@ -148,7 +150,7 @@ class CommandReader {
       : undefined;
     // The prompt comes last: in a pasted session with a log, the logged request is the one to run.
     const prompt = this.options.isOutput ? 0 : promptLength(begin);
-    const read = plain ?? (prompt > 0 ? parseRequest(text, start + prompt, limit) : undefined);
+    const read = plain ?? (prompt > 0 ? parseAfterPrompt(text, start + prompt, limit) : undefined);
     if (read === undefined && isFraming(begin)) return undefined;
     if (read && limit < blockEnd && read.end >= limit) return { ...tooLong(start), end: blockEnd };
     const command = read
@@ -157,7 +159,7 @@ class CommandReader {
     // What follows the pipe of a valid query is ignored, whatever it is.
     if (read && !hasErrors(read)) return command;
     const ownEnd = read?.end ?? command.end;
-    const scriptEnd = this.hereDocuments.endOf({ start, end: ownEnd });
+    const scriptEnd = this.hereDocuments.endOf({ start, end: ownEnd }, blockEnd);
     const end = Math.max(scriptEnd, command.end);
     if (changesTarget(text.slice(start, Math.min(scriptEnd, limit)))) {
       const error = diagnostic('query', CHANGES_TARGET, line);
@@ -254,6 +256,20 @@ function tooLong(start: number): Unparsed {
   const message = `This request is too long to check: more than ${MAX_REQUEST_LENGTH / 1024} KiB.`;
   const anchor = { start, end: start + 1 };
   return unparsed(anchor, diagnostic('not-checked', message, anchor));
+}
+
+/** Parses the command after a `$ `. One that was copied from a terminal may have further prompts. */
+function parseAfterPrompt(
+  text: string,
+  start: number,
+  limit: number,
+): ParsedRequestAndEnd | undefined {
+  const read = parseRequest(text, start, limit);
+  const found = read && SECOND_PROMPT.exec(text.slice(start, read.end));
+  if (!found) return read;
+  const prompt = unknownStart(text, text.indexOf('>', start + found.index), read.end);
+  const diagnostics = [...prompt.diagnostics, ...read.request.diagnostics];
+  return { ...read, request: { ...read.request, diagnostics } };
 }
 
 /** Parses a request that is written in one of our forms. Undefined for any other text. */

@@ -6,7 +6,9 @@ import type { Span } from '#common/sourceText/span';
 import { hereDocumentAt } from '../shell/hereDocument';
 import { parseScript } from '../shell/script';
 
-const MARKDOWN_FRAMING = /^(?:(?:`{3,}|~{3,})[^`]*|[-=*_]{3,}|<!--.*-->)$/;
+/** In a chat, a command may follow the fence on its line. That must not vanish without a mark. */
+const MARKDOWN_FRAMING =
+  /^(?:(?:`{3,}|~{3,})(?!~* ?(?:kube\w+|oc|list|GET) )[^`]*|[-=*_]{3,}|<!--.*-->)$/;
 const SHELL_FRAMING = /^(?:then|else|fi|do|done|esac|;;|[{}()]);?(?:[ \t]+#.*)?$/;
 
 /** Whether a trimmed line only frames other lines, as a fence or `fi` does. */
@@ -40,11 +42,13 @@ const SETS_KUBECONFIG = [
 const SWITCHES = [
   // Scripts call kubectl by many names, such as `$KC` or a function of their own.
   /\bconfig (?:-\S+ (?:[^\s-]\S* )?)*(?:use-context|use|set-context|(?:un)?set current-context|set contexts\.\S+)(?: |$)/,
-  /^(?:kubectx|kubens|(?:kubectl|k|kubie) (?:ctx|ns))(?:\.exe)?(?! (?:-c|--current)$)(?: |$)/,
+  /^(?:kubectx|kubens|kctx|kns|(?:kubectl|k|kubie) (?:ctx|ns))(?:\.exe)?(?! (?:-c|--current)$)(?: |$)/,
   /^oc(?:\.exe)? (?:-\S+ (?:[^\s-]\S* )?)*(?:project (?!-q$|--short$)|(?:new-project|login)(?: |$))/,
   /^alias kubectl=.*_(?:-n|--(?:namespace|context|kubeconfig))/,
   // These write a context, and make it the current one.
-  /^(?:aws|gcloud|az) .*\b(?:update-kubeconfig|get-credentials)\b/,
+  /^(?:aws|gcloud|az|eksctl|oci) .*\b(?:(?:update|write|create)-kubeconfig|get-credentials)\b/,
+  /^(?:kind export kubeconfig|doctl .* kubeconfig save|tsh kube login|vcluster connect)\b/,
+  /^(?:cp|mv|ln|scp) .* [^ :]*\.kube\/config$/,
 ];
 
 /** A command that only prints its words, or its help. */
@@ -85,14 +89,13 @@ export class HereDocuments {
 
   constructor(private readonly text: string) {}
 
-  /** Returns the end of a command with its here-documents. As in a shell, an unclosed one ends with the file. */
-  endOf(command: Span): number {
-    const { text } = this;
+  /** Returns the end of a command with its here-documents. An unclosed one ends with its block. */
+  endOf(command: Span, blockEnd: number): number {
     let { end } = command;
     for (const delimiter of this.delimiters(command)) {
       const closed = this.endOfLine(delimiter, end);
       if (closed !== undefined) end = closed;
-      else if (USUAL_DELIMITER.test(delimiter)) return text.length;
+      else if (USUAL_DELIMITER.test(delimiter)) return Math.max(end, blockEnd);
     }
     return end;
   }
@@ -109,9 +112,12 @@ export class HereDocuments {
 
   private endOfLine(delimiter: string, from: number): number | undefined {
     const { text } = this;
-    // Markdown indents a whole script, and a substitution may close on the same line.
+    // Markdown indents a script, a terminal adds `> `, and a quote or substitution may close on the line.
     const wordOf = ({ start, end }: Span): string =>
-      text.slice(start, end).trim().replace(/\)"?$/, '');
+      text
+        .slice(start, end)
+        .trim()
+        .replaceAll(/^> |[)'"]{1,2}$/g, '');
     const lines = (start: number) => linesBetween(text, start, text.length);
     this.lastLines ??= new Map(Array.from(lines(0), (line) => [wordOf(line), line.start]));
     if ((this.lastLines.get(delimiter) ?? -1) < from) return undefined;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { MAX_BLOCKS } from '#selectors/language/query/options';
-import { brief, faults, open } from './support';
+import { brief, faults, open, request } from './support';
 
 const NODES = 'kubectl get nodes';
 
@@ -44,6 +45,16 @@ describe('a line that is no query', () => {
     },
   );
 
+  it.each(['```kubectl get pods', '~~~~oc get pods', '```list pods', '~~~ GET /api/v1/pods'])(
+    '%j has a command behind its fence, and gets a mark',
+    (line) => expect(brief(faults(`${NODES}\n${line}\n`))).toEqual([['query', line.split(' ')[0]]]),
+  );
+
+  it.each(['```kubectl', '```shell script', '```bash title="kubectl get"'])(
+    '%j only names a language, and gets no mark',
+    (line) => expect(faults(`${line}\n${NODES}`)).toEqual([]),
+  );
+
   it.each([
     'PODS=$(kubectl get pods)',
     'watch kubectl -n a get pods',
@@ -65,10 +76,25 @@ describe('a line that is no query', () => {
     ]);
   });
 
-  it.each(['list pods\n  --limit 5', 'GET /api/v1/pods\n?limit=5'])(
-    'fails the query above if it is a loose option: %j',
-    (query) => expect(outline(`${query}\n${NODES}`)).toEqual(['failed', 'nodes']),
+  it.each(['NS=shop', 'selector=app', '– then the Nodes', 'limits=5'])(
+    'leaves the query above valid: %j',
+    (line) => expect(outline(`list pods\n${line}\n${NODES}`)).toEqual(['pods', 'nodes']),
   );
+
+  it.each([
+    'list pods\n  --limit 5',
+    'GET /api/v1/pods\n?limit=5',
+    'list pods\n  –l app=web',
+    'list pods -l app=web\n  ,tier=db',
+    'GET /api/v1/pods?limit=5&\nlabelSelector=app',
+    'GET /api/v1/pods?\n  limit=5',
+  ])('fails the query above if it is a loose option: %j', (query) =>
+    expect(outline(`${query}\n${NODES}`)).toEqual(['failed', 'nodes']),
+  );
+
+  it('is no loose option if it sets a variable for a query', () => {
+    expect(outline(`list pods\nlimit=5 ${NODES}`)).toEqual(['pods', 'nodes']);
+  });
 
   it('says why a query cannot run', () => {
     const [all, nodes] = open(`kubectl get all\n${NODES}`).queries();
@@ -85,6 +111,24 @@ describe('the prompt of a runbook', () => {
       expect(outline(text)).toEqual(['pods', 'nodes', 'pods']);
       expect(faults(text)).toEqual([]);
     },
+  );
+
+  it.each([
+    '$ kubectl get pods \\\n> -l app=web',
+    '  $ kubectl get pods \\\r\n  -n shop \\\r\n  >   -l app=web',
+  ])('does not make the prompt of a continued line a redirection: %j', (session) => {
+    expect(outline(`${session}\n${NODES}`)).toEqual(['failed', 'nodes']);
+    const error = open(session)
+      .analyze()
+      .diagnostics.find(({ code }) => code === 'query');
+    expect(error?.message).toBe('Shell prompt: remove it.');
+    const fixed = applyEdits(session, error?.fixes[0]?.edits ?? []);
+    expect(request(fixed)?.labelSelector).toBe('app=web');
+  });
+
+  it.each([' \\\n  > pods.txt', ' > -', '\n> - a quoted bullet'])(
+    'keeps the query before %j',
+    (rest) => expect(outline(`$ kubectl get pods${rest}`)).toEqual(['pods']),
   );
 
   it('hides no error and no change of the target', () => {
@@ -138,6 +182,15 @@ describe('a line that changes the target', () => {
     'kubectl get ns && kubens shop',
     'First run `kubectx prod`.',
     'aws eks update-kubeconfig --name prod',
+    'eksctl utils write-kubeconfig --cluster prod',
+    'oci ce cluster create-kubeconfig --cluster-id prod',
+    'kind export kubeconfig --name dev',
+    'doctl kubernetes cluster kubeconfig save prod',
+    'tsh kube login prod',
+    'vcluster connect dev',
+    'cp prod.yaml ~/.kube/config',
+    'kctx prod',
+    'kns shop',
     'bash <<EOF\nkubens shop\nEOF',
     'sudo -E kubectl config use-context prod',
     'sudo -u ops kubectx prod',
@@ -199,6 +252,12 @@ describe('a line that changes the target', () => {
     'export OLD_KUBECONFIG=$KUBECONFIG',
     "alias kubectl='kubecolor'",
     'oc projects',
+    'kind get kubeconfig',
+    'doctl kubernetes cluster kubeconfig show prod',
+    'tsh kube ls',
+    'scp prod.yaml jump:.kube/config',
+    'cp ~/.kube/config backup.yaml',
+    'cp ~/.kube/config ~/.kube/config.old',
     "cat <<'EOF'\nDon't run `kubectx prod`.\nEOF",
     'oc get project shop',
   ])('%j does not', (line) => {
@@ -214,6 +273,8 @@ describe('a here-document', () => {
     "  ssh h <<-'end'\n  list secrets\n  end",
     'cat > notes.md << EOF\n### Secrets\nlist secrets\nEOF',
     'X=$(cat <<EOF\nlist secrets\nEOF)',
+    "sh -c 'cat <<EOF\nlist secrets\nEOF'",
+    '$ cat <<EOF\n> list secrets\n> EOF',
     'cat <<A <<B\nA\nlist secrets\nB',
   ])('runs none of its commands: %j', (document) => {
     const text = `list pods\n${document}\n${NODES}`;
@@ -226,8 +287,13 @@ describe('a here-document', () => {
     expect(outline(text)).toEqual(['failed', 'nodes']);
   });
 
-  it('reaches to the end of the file if its last line is missing', () => {
-    expect(outline(`list pods\ncat <<EOF\n${NODES}`)).toEqual(['pods']);
+  it.each([
+    'cat <<EOF\nlist secrets',
+    'Begin it with <<EOF as usual.\nlist secrets',
+    'cat <<A <<EOF\n###\nlist secrets\nA',
+  ])('reaches only to the end of its block if its last line is missing: %j', (start) => {
+    const text = `list pods\n${start}\n###\n${NODES}`;
+    expect(outline(text)).toEqual(['pods', 'nodes']);
   });
 });
 
