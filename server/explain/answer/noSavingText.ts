@@ -1,6 +1,7 @@
 /** Says so if no change to a request would make it read less. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { thousands } from '#common/text/numbers';
+import { ADVISED_LIMIT } from '#protocol/costs/cheaperList';
 import { fitsOneResponse } from '#explain/cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
@@ -22,7 +23,7 @@ export function noSavingText(
   const advice = `List less often, or ${asked.isKubectl ? 'watch with -w' : 'watch'}.`;
   if (hasCache) {
     const change = asked.isKubectl ? 'flag of kubectl' : 'change to this list';
-    if (ways.length > 0) return undefined;
+    if (ways.length > 0 || mayGainFromPageSize(plan, cost)) return undefined;
     // A namespace or a selector may still save much, but returns other rows.
     return `No ${change} is known to save much for the same rows. ${advice}`;
   }
@@ -44,6 +45,12 @@ function isPlainWholeList({ asked, facts, kind, list }: CostedPlan, known: Known
   if (isKeyPrefix(asked.resource) || !list.narrowed.recursive) return false;
   if (asked.from.kind !== 'beginning') return false;
   return kind === 'walk' || fitsOneResponse(asked, facts, known);
+}
+
+/** Whether another limit may help: a larger one saves requests, and none at all can keep a list in the cache. */
+function mayGainFromPageSize({ way, laterWay, limit }: CostedPlan, cost: RequestCost): boolean {
+  if (laterWay === undefined || cost.requests?.high === 1) return false;
+  return limit < ADVISED_LIMIT || (way === 'watchCache' && laterWay !== 'watchCache');
 }
 
 function savesKeys(before: RequestCost, { name, cost }: CheaperWay): boolean {

@@ -277,6 +277,8 @@ function inPages(from: Baseline): CheaperWay | undefined {
   const paged = priced(from, way, { limit: BigInt(ADVISED_LIMIT), toEnd: true });
   const [before, after] = [cost.largestReply?.likely, paged.cost.largestReply?.likely];
   if (before === undefined || after === undefined || paged.cost.isWorstCase) return paged;
+  // A stream has no large reply, so pages help only if this etcd may lack RangeStream.
+  if (plan.way === 'etcdStream') return plan.facts.rangeStream.answer ? undefined : paged;
   // With a selector, etcd's pages double, and the last may hold most of the keys.
   const isHalved = after <= before * MAX_PAGED_REPLY_SHARE;
   if (!isHalved && before - after < MIN_SAVED_REPLY_BYTES) return undefined;

@@ -4,6 +4,7 @@ import { exactly } from '#common/text/estimatedFigure';
 import { explain } from '#explain/answer/explain';
 import { summarize, type Summary } from '#explain/answer/summary';
 import { summaryLines } from '#explain/answer/summaryText';
+import { cheaperWays } from '#explain/cost/cheaperWays';
 import type { KnownObjects } from '#explain/cost/model';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { asked, server, share, WALK } from '../cost/support';
@@ -58,6 +59,24 @@ describe('if nothing saves keys', () => {
     expect(summaryOf(uri, more, known).noSaving).toBeUndefined();
   });
 
+  it.each<[string, string, string, KnownObjects]>([
+    ['the cache would serve all without a limit', 'limit=500', '1.33', { keys: 1400 }],
+    ['small pages may be many', 'limit=10', '1.34', {}],
+  ])('is not said of a kubectl command if %s', (_, limit, version, known) => {
+    const summary = summaryOf(`namespaces/a/configmaps?${limit}`, KUBECTL, known, version);
+    expect([summary.cheaper, summary.noSaving]).toEqual([[], undefined]);
+  });
+
+  it.each([
+    ['etcd serves every page', 'limit=500', '1.30'],
+    ['the cache serves every page', 'limit=500', '1.38'],
+    ['it has no limit', 'limit=0', '1.33'],
+    ['one small page has all matches', 'limit=100&labelSelector=a', '1.30'],
+  ])('is said of a kubectl command if %s', (_, options, version) => {
+    const { noSaving } = summaryOf(`namespaces/a/configmaps?${options}`, KUBECTL, RARE, version);
+    expect(noSaving).toContain('No flag of kubectl');
+  });
+
   it('is not counted as a cheaper way if it does not fit the terminal', () => {
     const layout = { maxLines: 1, advice: '', more: 'add --verbose' };
     const lastLine = (uri: string) =>
@@ -89,6 +108,18 @@ describe('pages', () => {
   ])('are advised for %s, whose reply shrinks by megabytes but does not halve', (_, uri, known) => {
     expect(names(summaryOf(uri, { isKubectl: true }, known))).toEqual(['pages']);
   });
+
+  it.each(['namespaces/a/events', WARNINGS])(
+    'are advised for %s unless etcd is known to stream',
+    (uri) => {
+      const savings = (answer: boolean | undefined): string[] => {
+        const facts = { ...server('1.37'), rangeStream: { answer, because: 'a check' } };
+        return cheaperWays(asked(uri, { isKubectl: true }), facts, RARE).map(({ saves }) => saves);
+      };
+      expect(savings(undefined)).toEqual(['memory: etcd sends no single large reply']);
+      expect(savings(true)).toEqual([]);
+    },
+  );
 
   it('are not advised if a selector leaves most keys in one reply', () => {
     expect(names(summaryOf(WARNINGS, { isKubectl: true }))).toEqual([]);
