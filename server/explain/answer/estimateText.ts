@@ -146,11 +146,13 @@ function seriesLines(series: PageSeries, most: number): string[] {
   }
   if (pages.length <= MAX_LINES) return [head, ...pages.map((page, i) => barLine(page, i, most))];
   const shown = pages.slice(0, MAX_LINES - 2);
+  // Of a very long series, only the first pages are kept.
+  const last = pages.length < count ? [] : pages.slice(-1);
   return [
     head,
     ...shown.map((page, i) => barLine(page, i, most)),
-    `${' '.repeat(6)}… ${thousands(count - shown.length - 1)} more`,
-    ...(pages.length < count ? [] : pages.slice(-1).map((page) => barLine(page, count - 1, most))),
+    `${' '.repeat(6)}… ${thousands(count - shown.length - last.length)} more`,
+    ...last.map((page) => barLine(page, count - 1, most)),
   ];
 }
 

@@ -210,3 +210,12 @@ it.each([
   const text = textOf(`list events ${options}`, given(onePercent));
   expect(text.match(/\w+ pages(?=: )/g) ?? []).toEqual(titles);
 });
+
+it('counts every page that the chart leaves out of a very long series', () => {
+  const stored = {
+    ...given({ kind: 'share', share: exactly(0), clustered: false }),
+    keys: 30_000_000,
+  };
+  const text = textOf('list pods -A -l app=none --limit=10000', stored);
+  expect(text).toMatch(/: 46,881 chunks .*\n(?:.*\n){6} +… 46,875 more\n/);
+});
