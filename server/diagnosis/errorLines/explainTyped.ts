@@ -16,7 +16,8 @@ const MAX_TYPED_LENGTH = 400;
 /** A program wrote a line with a time in seconds or with JSON, so nobody shortened its error. */
 const LOG_LINE = /\d\d:\d\d:\d\d|\{\s*"/;
 /** A command that searches for an error has not failed with it. */
-const SEARCH = /\| ?(?:[ef]?grep|rg|jq|awk|findstr|select-string|sls) .*/i;
+const SEARCH =
+  /\| ?(?:[ef]?grep|rg|jq|awk|findstr|select-string|sls) .*|--contains[ =](["']).*?\1|jsonpath=.?\{.*\}/gi;
 /** The first line of `curl -i`, which headers follow. */
 const STATUS_LINE = /^\s*(HTTP\/[\d.]+ \d{3})\b[^\n]*\n[\w-]+: /;
 
