@@ -149,6 +149,8 @@ const ALWAYS_FILE = /\.(?:etcdlist|ya?ml|json)$/i;
 const LIST_WORD = /^\/|^[a-z\d][a-z\d.-]*(?:\/[^/]+)?$/i;
 /** The start of a selector or of a status line, which would be read as `RESOURCE/NAME`. */
 const NO_LIST_WORD = /^\w[\w./-]*!?=|^HTTP\/\d/;
+/** The name of a role or a binding may contain `=`. */
+const RBAC_OBJECT = /^(?:cluster)?role(?:binding)?s?(?:\.rbac[\w.]*)?\//i;
 const TOKEN = /^eyJ[^.]+$/;
 
 /** Decides whether the words name a file, are a text to explain, or ask for a list. */
@@ -173,8 +175,9 @@ function parseSubject(
   const isSurelyFile = (): boolean => looksLikeFile && !mayBeList && !isQueryText(words);
   const isFile = canRead?.(first) ? looksLikeFile || others.length === 0 : isSurelyFile();
   if (first === '-' || (isFile && !isList)) return { kind: 'file', file: first, names: others };
+  const isNoListWord = NO_LIST_WORD.test(first) && !RBAC_OBJECT.test(first);
   // A list has at most a resource and a name, so more words are a text, such as an error.
-  const isSentence = !isList && (others.length > 1 || NO_LIST_WORD.test(first));
+  const isSentence = !isList && (others.length > 1 || isNoListWord);
   if (isQueryText(words) || isSentence || TOKEN.test(first)) {
     refuseOwnFlags(words);
     return { kind: 'text', text: queryText(words) };

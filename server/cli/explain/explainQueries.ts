@@ -229,9 +229,12 @@ const MAY_BE_SENTENCE = /^[a-z']+(?: [a-z\d']+){2,}[.?!]*$/i;
 const BARE_LIST = /^list [\w-]+$/i;
 
 /** The word that stands for the resource, unless it is known, is a full name, or a source can look it up. */
-function findUnknownWord(resource: string, { asksSource }: ExplainPlan): string | undefined {
+function findUnknownWord(resource: string, plan: ExplainPlan): string | undefined {
   const isName = findResource(resource) !== undefined && !NO_API_GROUP.test(resource);
-  return isName || asksSource ? undefined : resource;
+  // A user who describes the server or its objects asks about a list.
+  const describesCluster =
+    plan.cost.kind === 'given' || Object.values(plan.server).some((fact) => fact !== undefined);
+  return isName || plan.asksSource || describesCluster ? undefined : resource;
 }
 
 /** What `get` advises if a built-in resource cannot be selected by a field of the request. */

@@ -148,6 +148,8 @@ async function readAsLog(bytes: Buffer, { clock, signal }: Context): Promise<Log
 }
 
 const COUNTED_KEY = /\d\s+"?\//;
+/** Thousands of something, padded as `uniq -c` prints them. Neither a status nor typed words look so. */
+const LARGE_COUNT = /^ +\d{4,} /m;
 /** With only one dot, any other ending is more likely that of a file. */
 const API_GROUP = /\.(?:io|com|org|net|dev|sh|co|ai|cloud|run|tech|[\w-]+\.[a-z]+)$/;
 
@@ -175,7 +177,8 @@ async function readAsMetrics(
     const usage = serverUsage(scrape);
     // Any number before a word looks like a line of `uniq -c`, such as "410 Gone".
     const isOnlyCounts = usage.isFromEtcd && usage.etcd === undefined;
-    const isStored = COUNTED_KEY.test(text) || usage.rows.some(isStoredName);
+    const isStored =
+      COUNTED_KEY.test(text) || LARGE_COUNT.test(text) || usage.rows.some(isStoredName);
     return isEmptyUsage(usage) || (isOnlyCounts && !isStored) ? undefined : 'sizes';
   } catch (error) {
     if (error instanceof ScrapeError) return undefined;

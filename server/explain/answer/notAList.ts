@@ -14,10 +14,15 @@ const DOMAIN = /\.(?:[a-z]{2}|com|org|net|dev|app|cloud|tech|local|internal|exam
 /** Many API groups have `data` in their name, and only two built-in resources have it as a field. */
 const FIELD = /(?:\.(?:spec|status|metadata)|(?<=^(?:secrets?|configmaps?|cm))\.data)(?:\.|$)/;
 
+/** What `kubeadm join` takes. No custom resource has such a name, since its API group needs a dot. */
+const BOOTSTRAP_TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
+
 /** Says why a word is not a resource's name. Undefined if the word can name a resource or a prefix. */
 export function whyNoResource(word: string): string | undefined {
   if (isKeyPrefix(word) || isNotStored(word)) return undefined;
   const name = word.trim().toLowerCase();
+  if (BOOTSTRAP_TOKEN.test(name))
+    return 'This looks like a bootstrap token, not a resource. It is a credential, so it is not shown.';
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) {
     return `"${excerpt(maskMessage(word))}" is not a resource: a name has only letters, digits, - and dots`;
   }

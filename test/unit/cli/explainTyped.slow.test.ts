@@ -44,12 +44,17 @@ describe('a status', () => {
 });
 
 describe('a number before a word', () => {
-  it.each(['7 retries', '12 kettles\n3 cups', '404 no', '3 main.go'])(
-    'is no count of stored objects in %j',
-    async (text) => {
-      expect(await piped(text)).toMatchObject({ code: 2, stdout: '' });
-    },
-  );
+  it.each([
+    '7 retries',
+    '12 kettles\n3 cups',
+    '404 no',
+    '3 main.go',
+    '6443 refused',
+    '    502 gateway',
+    '      3 errors\n     12 warnings',
+  ])('is no count of stored objects in %j', async (text) => {
+    expect(await piped(text)).toMatchObject({ code: 2, stdout: '' });
+  });
 
   it.each([
     '71 secrets\n3 kettles',
@@ -59,6 +64,8 @@ describe('a number before a word', () => {
     '71 masterleases\n3 services',
     '71 kettles.example.com',
     '71 /registry/kettles',
+    '     71 kettles\n  52000 cups',
+    '   7100 kettles.shop\n     71 cups',
   ])('is a count in %j', async (text) => {
     const { stdout, stderr } = await piped(text);
     expect([stdout, stderr]).toEqual([
@@ -110,6 +117,9 @@ describe('an unknown word', () => {
     ['Kettle.example.com'],
     ['kettles', '--limit=5'],
     ['kettles', '--keys=5'],
+    ['list kettles', '--keys=5'],
+    ['kettles', '--kubernetes-version=1.31'],
+    ['kettles', '--watch-cache=false'],
     ['kettles', '--snapshot', 'samples/shop.db'],
     ['kubectl get kettles'],
     ['list nodes'],
@@ -124,6 +134,28 @@ describe('an unknown word', () => {
   });
 });
 
+describe('a bootstrap token', () => {
+  it.each([[[]], [['--verbose']], [['-o', 'json']]])('is not repeated with %j', async (flags) => {
+    const { code, stdout, stderr } = await explain('k3tt1e.tinlid7tinlid7ab', ...flags);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('bootstrap token')]);
+    expect(stdout + stderr).not.toContain('tinlid7');
+  });
+
+  it.each(['leases.coordination', 'stoves.kitchenappliance.io', 'events/web-12.17a3b4c5d6e7f809'])(
+    'is not seen in %s',
+    async (word) => {
+      expect((await explain(word, '-n', 'shop')).code).toBe(0);
+    },
+  );
+});
+
+it.each(['clusterroles/ou=cooks', 'clusterrolebinding.rbac.authorization.k8s.io/ou=cooks'])(
+  'reads %s as an object, and not as a selector',
+  async (word) => {
+    expect((await explain(word)).stdout).toContain('GET one of clusterrole');
+  },
+);
+
 describe('a selector without a resource', () => {
   it.each([
     ['tier=db', 'explain pods -l tier=db'],
@@ -131,6 +163,7 @@ describe('a selector without a resource', () => {
     ['env notin (a, b)', "explain pods -l 'env notin (a, b)'"],
     ['status.phase=Failed', 'explain pods --field-selector status.phase=Failed'],
     ['spec.unschedulable=true', 'explain nodes --field-selector spec.unschedulable=true'],
+    ['role.example.com/name=tin', 'explain pods -l SELECTOR'],
     ['limit=20', "explain '/api/v1/pods?limit=20'"],
     ['DB_PW=tinlid7', 'explain pods -l SELECTOR'],
     ['spec.key=tinlid7', 'explain pods --field-selector SELECTOR'],
