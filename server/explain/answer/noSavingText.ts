@@ -49,7 +49,7 @@ function isPlainWholeList({ asked, facts, kind, list }: CostedPlan, known: Known
 
 /** Whether another limit may help: a larger one saves requests, and none at all can keep a list in the cache. */
 function mayGainFromPageSize({ way, laterWay, limit }: CostedPlan, cost: RequestCost): boolean {
-  if (laterWay === undefined || cost.requests?.high === 1) return false;
+  if (cost.requests?.high === 1) return false;
   return limit < ADVISED_LIMIT || (way === 'watchCache' && laterWay !== 'watchCache');
 }
 

@@ -61,7 +61,7 @@ describe('if nothing saves keys', () => {
 
   it.each<[string, string, string, KnownObjects]>([
     ['the cache would serve all without a limit', 'limit=500', '1.33', { keys: 1400 }],
-    ['small pages may be many', 'limit=10', '1.34', {}],
+    ['small pages may be many', 'limit=10', '1.30', {}],
   ])('is not said of a kubectl command if %s', (_, limit, version, known) => {
     const summary = summaryOf(`namespaces/a/configmaps?${limit}`, KUBECTL, known, version);
     expect([summary.cheaper, summary.noSaving]).toEqual([[], undefined]);
