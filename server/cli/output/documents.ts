@@ -92,13 +92,18 @@ function* plainItems(items: readonly PrintedItem[], toPlain: ToPlain): Generator
 /** Buffers the texts into larger writes. */
 async function writeAll(texts: Iterable<string>, write: Write): Promise<void> {
   let buffer = '';
-  for (const text of texts) {
-    buffer += text;
-    if (buffer.length < MIN_WRITE_LENGTH) continue;
+  try {
+    for (const text of texts) {
+      buffer += text;
+      if (buffer.length < MIN_WRITE_LENGTH) continue;
+      const full = buffer;
+      buffer = '';
+      await write(full);
+    }
+  } finally {
+    // The rows before a damaged object are printed too.
     await write(buffer);
-    buffer = '';
   }
-  await write(buffer);
 }
 
 function listMetadata(end: PrintedEnd): JsonObject {

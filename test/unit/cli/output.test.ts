@@ -9,7 +9,7 @@ import { compactJson, indentedJson } from '#engine/kube/print/json';
 import { yamlText } from '#engine/kube/print/yaml';
 import { nameLine } from '#cli/output/name';
 import { plainConverter } from '#cli/output/plain';
-import type { PrintedItem } from '#cli/output/rows';
+import type { PrintedItem, Write } from '#cli/output/rows';
 import { tableWriter } from '#cli/output/table';
 import { makeStyle } from '#cli/terminal/style';
 import { utf8 } from '#common/cluster/bytes';
@@ -364,9 +364,25 @@ describe('documents', () => {
       jsonWriter(options(), cut.write).rows([item('a'), item('b'), damaged, item('c')]),
     ).rejects.toThrow('cannot be shown');
     expect(cut.text()).toBe(whole.text());
+    for (const writer of [ndjsonWriter, (_: unknown, write: Write) => yamlWriter(plain(), write)]) {
+      const [stopped, before] = [sink(), sink()];
+      await writer(options(), before.write).rows([item('a'), item('b')]);
+      await expect(
+        writer(options(), stopped.write).rows([item('a'), item('b'), damaged, item('c')]),
+      ).rejects.toThrow('cannot be shown');
+      expect(stopped.text()).toBe(before.text());
+    }
     const lines = sink();
     await ndjsonWriter(skips, lines.write).rows([damaged, item('a')]);
     expect(lines.text()).toMatch(/^\{.*\}\n$/);
+  });
+
+  it('does not repeat the rows of a write that failed', async () => {
+    const out = sink();
+    const failing: Write = (text) => out.write(text).then(() => Promise.reject(new Error('full')));
+    const large = item('a', { data: 'x'.repeat(70_000) });
+    await expect(ndjsonWriter(options(), failing).rows([large])).rejects.toThrow('full');
+    expect(out.text().match(/\n/g)).toHaveLength(1);
   });
 
   it('sorts the members of objects as kubectl does', async () => {
