@@ -261,6 +261,17 @@ describeHelm("the release's namespace", (helm) => {
     expect((await lintHelm(helm, [ovenWith(files)])).found).toEqual([]);
   });
 
+  it('is not seen in a longer name', async () => {
+    const root = ovenWith({
+      'templates/deployment.yaml': deployment({
+        labels: `${LABELS}\n        queue: {{ .Release.Name }}-nsq`,
+      }),
+      [SERVICE]: service(`${LABELS}\n        queue: other`),
+    });
+    const { message } = await lintHelm(helm, [root, '--release=my-release']);
+    expect(message).toContain('has queue=my-release-nsq instead');
+  });
+
   it('is never written into a template by a fix', async () => {
     const { findings } = await lintHelm(helm, [
       ovenWith({

@@ -25,8 +25,9 @@ export function describeNamespace(object: DocumentObject, name = object.namespac
   return isAnyNamespace(name, object) ? "the release's namespace" : `namespace ${name}`;
 }
 
+/** Replaces our placeholder, but not the same letters in a longer word, such as `my-release-nsq`. */
 export function forAnyNamespace(text: string): string {
-  return text.replaceAll(ANY_NAMESPACE, '{{ .Release.Namespace }}');
+  return text.replace(new RegExp(`${ANY_NAMESPACE}(?![a-z])`, 'g'), '{{ .Release.Namespace }}');
 }
 
 /** A name or a label's value as the user may copy it into a chart: right for every release. */
