@@ -267,8 +267,12 @@ export class Builds {
     const { resources = [], components = [], hasUnknownSelectors = true } = overlay ?? {};
     const inResource = (path: string): readonly BuiltObject[] => {
       const base = overlays.byFolder.get(path);
-      if (base !== undefined)
-        return this.shared(this.bases, base, () => this.objectsOf(base, [], budget));
+      if (base !== undefined) {
+        const ofBase = this.shared(this.bases, base, () => this.objectsOf(base, [], budget));
+        // This build's limit may have cut the base short, and a smaller build needs all of it.
+        if (budget.left < 0) this.bases.delete(base);
+        return ofBase;
+      }
       const entries = this.index.entriesOf(path);
       return entries.length > 0 || LOCAL_FILE.test(path) ? entries.map(unbuilt) : UNREAD;
     };

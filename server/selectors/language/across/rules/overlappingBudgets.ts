@@ -26,6 +26,8 @@ export function checkBudget(
   for (const pods of nearestFirst(search, selection)) {
     seen += 1;
     if (seen === MANY_WORKLOADS) others = others.map((each) => onlySecond(search, budget, each));
+    const isOnlyBudget = others.flat().every(({ size }) => size === 0);
+    if (isOnlyBudget) return [];
     if (!hasKnownLabels(pods.object, selection) || pods.object.unknownKeys === undefined) continue;
     if (!areAppliedTogether(search, [budget, budget, pods], [selection])) continue;
     const overlaps = ([entry, its]: readonly [IndexedObject, ObjectSelection]): boolean =>

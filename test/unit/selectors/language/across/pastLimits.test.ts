@@ -1,6 +1,6 @@
 /** A check that passes a limit says so, or has no such limit. */
 import { resolve } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { checkFile } from '#selectors/checks/checkFile';
 import { coverSelectors } from '#selectors/checks/coverage';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
@@ -111,6 +111,33 @@ describe('a Kustomize build', () => {
     expect(states).toEqual(['notChecked', 'notChecked']);
   });
 
+  it('is checked if it only shares a base with one that has too many kustomizations', async () => {
+    const empty = Array.from({ length: MAX_OVERLAYS }, (_, i) => `part${i}`);
+    const { found } = await checkWith({
+      'all/kustomization.yaml': `resources: [${empty.join()}, ../base]`,
+      ...Object.fromEntries(
+        empty.map((name) => [`all/${name}/kustomization.yaml`, 'resources: []']),
+      ),
+      ...BROKEN,
+    });
+    expect(found.filter((it) => it.endsWith('not-checked'))).toEqual([
+      'all/kustomization.yaml not-checked',
+    ]);
+    expect(found).toContain('prod/kustomization.yaml selects-no-pod');
+  });
+
+  it('counts a base once, however many of its parts use it', async () => {
+    const parts = Array.from({ length: MAX_OVERLAYS / 2 }, (_, i) => `part${i}`);
+    const { found } = await checkWith({
+      'kustomization.yaml': `resources: [${parts.join()}]`,
+      ...Object.fromEntries(
+        parts.map((name) => [`${name}/kustomization.yaml`, 'resources: [../base]']),
+      ),
+      'base/kustomization.yaml': 'resources: []',
+    });
+    expect(found).toEqual([]);
+  });
+
   it('is not checked with too many comparisons', async () => {
     const { found } = await withoutComparisons(() => checkWith(BROKEN));
     expect(found).toContain('prod/kustomization.yaml not-checked');
@@ -180,4 +207,16 @@ it("does not compare a budget's copies for each of its workloads", async () => {
     'workloads.yaml': times(100, (i) => deployment(`app${i}x`, `team: shop, app: a${i}`)),
   }).finally(() => spy.mockRestore());
   expect(found.filter((each) => each.startsWith('budget.yaml'))).toEqual([]);
+});
+
+it('stops going through the workloads of a budget that has no other near it', async () => {
+  const spy = vi.spyOn(Search.prototype, 'selectorsOf');
+  onTestFinished(() => spy.mockRestore());
+  const searchesWith = async (count: number): Promise<number> => {
+    spy.mockClear();
+    const workloads = times(count, (i) => deployment(`app${i}x`, `team: shop, app: a${i}`));
+    await checkWith({ 'all.yaml': budget('all', 'team: shop') + workloads });
+    return spy.mock.calls.filter(([, purpose]) => purpose === 'budget').length;
+  };
+  expect(await searchesWith(60)).toBe(await searchesWith(30));
 });
