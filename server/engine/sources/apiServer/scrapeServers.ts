@@ -49,7 +49,7 @@ export interface ScrapeOptions {
 interface Reading {
   readonly scrape: Scrape;
   readonly connection: number;
-  /** When the request was last sent, in monotonic time. A server reads its counters before it answers. */
+  /** When the reply began, in monotonic time. A request may wait in a queue, and a download may be slow. */
   readonly at: number;
   readonly tookMs: number;
 }
@@ -214,15 +214,20 @@ class ScrapeRun {
     const { clock, read } = this.options;
     const sentAt = clock.monotonic();
     const refusals: (ClusterError | undefined)[] = [];
-    let at = sentAt;
-    const onSend = (refusal?: ClusterError): void => {
-      at = clock.monotonic();
-      refusals.push(refusal);
-    };
+    const onSend = (refusal?: ClusterError): void => void refusals.push(refusal);
+    let firstByteAt: number | undefined;
+    async function* dated(reply: AsyncIterable<string>): AsyncGenerator<string> {
+      for await (const piece of reply) {
+        firstByteAt ??= clock.monotonic();
+        yield piece;
+      }
+    }
     try {
       signal.throwIfAborted();
-      const scrape = await read(this.monitor.get('/metrics', { connection, signal, onSend }));
-      return { scrape, connection, at, tookMs: clock.monotonic() - sentAt };
+      const scrape = await read(
+        dated(this.monitor.get('/metrics', { connection, signal, onSend })),
+      );
+      return { scrape, connection, at: firstByteAt ?? sentAt, tookMs: clock.monotonic() - sentAt };
     } catch (error) {
       if (!signal.aborted || this.options.signal.aborted) throw error;
       const refusal = refusals.at(-1);

@@ -32,6 +32,8 @@ interface Server {
   readonly inFlight?: (at: number) => DumpedRequest[];
   /** More lines of a scrape. */
   readonly counters?: (at: number) => string;
+  /** Seconds from the first byte of a scrape to its last. */
+  readonly download?: (at: number) => number;
   readonly stopAt?: number;
 }
 
@@ -71,6 +73,9 @@ async function watch(server: Server) {
     await (reply === 'silent' ? once(signal, 'abort') : pause(1000 * reply, signal));
     signal.throwIfAborted();
     yield answer(path, server);
+    if (path !== '/metrics' || !server.download) return;
+    await pause(1000 * server.download(secondsNow()), signal);
+    yield '\n';
   };
   const { signal } = stop;
   if (server.stopAt !== undefined)
@@ -88,7 +93,7 @@ async function watch(server: Server) {
   const scrapes = result.value;
   const options = { sort: undefined, top: undefined, byServer: false, seconds: undefined };
   const report = metricsReport(scrapes.newer, scrapes.older, { ...options, ...scrapes });
-  return { ...report, ...report.verdict, paths };
+  return { ...report, ...report.verdict, paths, seconds: scrapes.seconds };
 }
 
 const lister = (): DumpedRequest[] => [
@@ -115,11 +120,17 @@ it('names etcd, and the stalled requests as its victims, although a scrape is sl
   expect(blindSpots[0]).toContain('no time for a second one');
 });
 
-it('covers half a minute although the first scrape is slow', async () => {
-  const { blindSpots } = await watch({
-    reply: (path, at) => (path === '/metrics' && at < 1 ? 9 : 0),
-  });
+it('covers half a minute although the first scrape arrives slowly', async () => {
+  const { blindSpots } = await watch({ download: (at) => (at < 1 ? 9 : 0) });
   expect(blindSpots.join()).not.toContain('half a minute');
+});
+
+it.each([
+  ['first', 30, (at: number) => at < 1],
+  ['last', 36, (at: number) => at > 29],
+])('if the %s scrape waits 6 s in a queue, the counters cover %i s', async (_, seconds, waits) => {
+  const report = await watch({ reply: (path, at) => (path === '/metrics' && waits(at) ? 6 : 0) });
+  expect(report.seconds).toBeCloseTo(seconds, 0);
 });
 
 it('reports a check that fails only for a part of the interval', async () => {
