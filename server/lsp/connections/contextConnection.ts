@@ -87,7 +87,9 @@ export class ContextConnection extends OpenConnection {
       void this.readStreaming(this.closed, cause);
       return;
     }
-    const failure = await this.server.logInAfterRefusal(signal).catch((error: unknown) => error);
+    // During an outage, each Refresh would log in again, and none could use the new login.
+    const login = this.outage === undefined ? this.server.logInAfterRefusal(signal) : undefined;
+    const failure = await login?.catch((error: unknown) => error);
     // If that login failed, the check must not start another.
     await this.check('probe', failure === undefined ? this.server : this.server.automatic());
     await this.tryAgain(signal, cause);

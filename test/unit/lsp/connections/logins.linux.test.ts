@@ -322,6 +322,19 @@ describe('Refresh', () => {
     expect(logins()).toBe(1);
   });
 
+  it('does not run the plugin until an outage has ended', async () => {
+    const { client, statuses, refresh, logins } = await afterRefusedList();
+    statuses.set('/version', 0).set('/api/v1/events', 0);
+    await listOnAnySource(client, { resource: 'events' });
+    await statusWhere(client, (now) => now.state === 'connected' && now.unreachable !== undefined);
+    await refresh();
+    statuses.delete('/version');
+    await refresh();
+    expect(logins()).toBe(1);
+    await refresh();
+    expect(logins()).toBe(2);
+  });
+
   it('reports a plugin that fails, and keeps the old login', async () => {
     const { client, refresh, setPlugin, logins, lastToken } = await afterRefusedList();
     setPlugin('exit 1');
