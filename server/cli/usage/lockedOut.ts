@@ -3,8 +3,10 @@ import { counted } from '#common/text/numbers';
 import type { CountOptions } from '#engine/sources/source';
 import { atOnce, note, type Context } from '../context';
 
-/** Stops a report for people. Programs rely on the other forms, which go on and note the cost. */
-export function lockedOutOptions(stopsIfLockedOut: boolean, context: Context): CountOptions {
+/** Stops a report that `mayStop` if it is shown in a terminal. Any other goes on, and notes the cost. */
+export function lockedOutOptions(mayStop: boolean, context: Context): CountOptions {
+  // The account may list something else, such as Events. A script relies on that report and its exit code.
+  const stopsIfLockedOut = mayStop && context.rows.isTTY;
   const onLockedOut = (resources: number): void =>
     note(
       atOnce(context),

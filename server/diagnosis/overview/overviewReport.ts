@@ -143,8 +143,9 @@ function usageAnswer(
 ): Answer {
   if (noUsage?.offersCount) return { health: [], blindSpots: [NOT_COUNTED] };
   if (serverUsage === undefined) {
+    const refused = noUsage?.isLockedOut ? 'everyday resources' : 'objects';
     const why = noUsage?.isForbidden
-      ? 'this account may neither read /metrics nor list objects in all namespaces'
+      ? `this account may neither read /metrics nor list ${refused} in all namespaces`
       : noUsage?.why;
     return {
       health: [],

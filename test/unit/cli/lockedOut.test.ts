@@ -9,20 +9,24 @@ const READABLE = /^\/(?:version|api(?:\/[^/]+)?|apis(?:\/[^/]+){0,2})$/;
 const FORBIDDEN = { kind: 'Status', code: 403, reason: 'Forbidden' };
 
 /** Runs a command. Lists get `refusal`, except those of the plurals in `others`, which may also name a path. */
-async function run(line: string, others: Record<string, number> = {}, refusal: object = FORBIDDEN) {
+async function run(
+  line: string,
+  others: Record<string, number> = {},
+  { refusal = FORBIDDEN, isTTY = true }: { refusal?: object; isTTY?: boolean } = {},
+) {
   const { kubeconfig, requests } = await startFakeCluster([FLOW], {}, ({ pathname }) => {
     const code = others[pathname] ?? others[pathname.split('/').at(-1) ?? ''];
     if (code === undefined) return READABLE.test(pathname) ? undefined : [403, refusal];
     return code === 200 ? undefined : [code, { kind: 'Status', code }];
   });
-  const result = await runCommand([...line.split(' '), '--kubeconfig', kubeconfig]);
+  const result = await runCommand([...line.split(' '), '--kubeconfig', kubeconfig], {}, { isTTY });
   const lists = requests.flatMap(({ url = '' }) => /(\w+)\?limit=1/.exec(url)?.[1] ?? []);
   const shown = (result.stdout + result.stderr).replace(/\s+/g, ' ');
   return { ...result, lists, shown };
 }
 
 it.each(['usage', 'overview --interval=1s'])(
-  '%s stops if the everyday resources are refused, and names the role and the way to go on',
+  '%s in a terminal stops if the everyday resources are refused, and names the role and the way to go on',
   async (line) => {
     const { code, lists, shown } = await run(line, { namespaces: 200, flows: 200 });
     expect(lists.toSorted().join()).toBe(
@@ -33,6 +37,25 @@ it.each(['usage', 'overview --interval=1s'])(
     expect(code).toBe(1);
   },
 );
+
+it('overview does not say that the resources it never tried are refused', async () => {
+  const stopped = await run('overview --interval=1s', { events: 200 });
+  expect(stopped.shown).toContain('nor list everyday resources in all namespaces');
+  const triedAll = await run('overview --interval=1s', {}, { isTTY: false });
+  expect(triedAll.shown).toContain('nor list objects in all namespaces');
+});
+
+it.each([
+  ['usage', 'flows'],
+  ['usage --top=0', 'events'],
+  ['usage --top=0', 'namespaces'],
+  ['overview --interval=1s', 'flows'],
+])('%s in a pipe succeeds for an account that may list only %s', async (line, plural) => {
+  const { code, stdout, stderr } = await run(line, { [plural]: 200 }, { isTTY: false });
+  expect(stdout).toContain(plural);
+  expect(stderr).toContain('including Secrets');
+  expect(code).toBe(0);
+});
 
 it.each(['usage --yes', 'usage -o json', 'usage -o csv', 'overview --interval=1s -o json'])(
   '%s tries every resource once, and notes how many',
@@ -61,7 +84,7 @@ it.each([
   ['a gateway refuses the lists', {}, {}],
   ['the user is not logged in', {}, { ...FORBIDDEN, message: 'User "system:anonymous" cannot' }],
 ])('usage does not take the account for locked out if %s', async (_, statuses, refusal) => {
-  const { lists, shown } = await run('usage', statuses, refusal);
+  const { lists, shown } = await run('usage', statuses, { refusal });
   expect(lists).toContain('jobs');
   expect(shown).not.toContain('everyday');
 });
@@ -88,5 +111,6 @@ it('usage counts the resources of a server that has no everyday ones', async () 
     if (pathname === '/metrics') return [403, {}];
     return ['/api/v1', '/apis/apps/v1'].includes(pathname) ? [200, { resources: [] }] : undefined;
   });
-  expect((await runCommand(['usage', '--kubeconfig', kubeconfig])).stdout).toContain('flows');
+  const { stdout } = await runCommand(['usage', '--kubeconfig', kubeconfig], {}, { isTTY: true });
+  expect(stdout).toContain('flows');
 });
