@@ -141,8 +141,9 @@ async function connectToRestarting({ hidesVersion = false } = {}) {
   const namespaces = () => client.request('etcdList/namespaces', null);
   const setTimer = vi.spyOn(globalThis, 'setTimeout');
   onTestFinished(() => setTimer.mockRestore());
-  /** Runs the check that is due 10 s after the last one. */
-  const retry = (): void => setTimer.mock.calls.findLast(([, ms]) => ms === 10_000)?.[0]();
+  /** Runs the check that is due 10 s after the last one. The callbacks of JSON-RPC's timers take arguments. */
+  const retry = (): void =>
+    setTimer.mock.calls.findLast(([run, ms]) => ms === 10_000 && run.length === 0)?.[0]();
   const goDown = async (): Promise<void> => {
     state.is = 'down';
     await listOnAnySource(client);
