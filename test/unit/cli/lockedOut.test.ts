@@ -38,6 +38,23 @@ it.each(['usage', 'overview --interval=1s'])(
   },
 );
 
+it.each(['usage', 'overview --interval=1s', 'overview --interval=1s -o html'])(
+  '%s in a pipe stops for an account that may list the Pods of its namespace',
+  async (line) => {
+    const tenant = { '/api/v1/namespaces/default/pods': 200, namespaces: 200 };
+    const { code, lists } = await run(line, tenant, { isTTY: false });
+    expect(lists.toSorted().join()).toBe(
+      'configmaps,deployments,nodes,persistentvolumes,pods,pods,services',
+    );
+    expect(code).toBe(1);
+  },
+);
+
+it('usage -o json goes on for an account that may list the Pods of its namespace', async () => {
+  const tenant = { '/api/v1/namespaces/default/pods': 200, flows: 200 };
+  expect((await run('usage -o json', tenant, { isTTY: false })).code).toBe(0);
+});
+
 it('overview does not say that the resources it never tried are refused', async () => {
   const stopped = await run('overview --interval=1s', { events: 200 });
   expect(stopped.shown).toContain('nor list everyday resources in all namespaces');

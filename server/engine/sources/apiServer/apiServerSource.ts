@@ -378,7 +378,8 @@ export class ApiServerSource implements Source {
 
   async reportedUsage(signal: AbortSignal, options?: CountOptions): Promise<ServerUsage> {
     const { reportedUsage } = await import('./reportedUsage');
-    return reportedUsage({ get: this.getter(signal), clock: this.clock, signal, ...options });
+    const { clock, contextNamespace: namespace = 'default' } = this;
+    return reportedUsage({ get: this.getter(signal), clock, namespace, signal, ...options });
   }
 
   async scrapeServers(options: ScrapeOptions): Promise<LiveScrapes> {

@@ -46,6 +46,8 @@ const EVERYDAY_RESOURCES = new Set([
 interface Reading extends CountOptions {
   readonly get: GetPath;
   readonly clock: Clock;
+  /** The context's namespace. */
+  readonly namespace: string;
   readonly signal: AbortSignal;
 }
 
@@ -79,9 +81,10 @@ export async function reportedUsage(reading: Reading): Promise<ServerUsage> {
 
 /** Counts the objects with lists, for an account that may not read the metrics. Throws if it counts nothing. */
 async function listedUsage(reading: Reading, refusal: StatusError): Promise<ServerUsage> {
-  const { get, clock, signal, onCoreError } = reading;
-  const onLockedOut = (others: number): void => {
-    if (reading.stopsIfLockedOut === true) throw new LockedOutError(refusal);
+  const { get, clock, signal, onCoreError, stopsIfLockedOut } = reading;
+  const onLockedOut = async (others: number): Promise<void> => {
+    const isStoppedTenant = stopsIfLockedOut === 'tenant' && (await mayListOwnPods(reading));
+    if (isStoppedTenant || stopsIfLockedOut === 'anyAccount') throw new LockedOutError(refusal);
     reading.onLockedOut?.(others);
   };
   const { counts, failures, failedGroups } = await countResources(get, isStored, onLockedOut);
@@ -115,6 +118,14 @@ async function listedUsage(reading: Reading, refusal: StatusError): Promise<Serv
   };
 }
 
+function mayListOwnPods({ get, namespace }: Reading): Promise<boolean> {
+  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods?limit=1`;
+  return getJson(get, path).then(
+    () => true,
+    () => false,
+  );
+}
+
 /** Whether a resource has its own objects in etcd. Discovery also names computed ones: `componentstatuses`, metrics. */
 function isStored(name: string, { group, servedBy }: CustomDefinition): boolean {
   if (name === 'events.events.k8s.io' || servedBy === 'otherServer') return false;
@@ -135,7 +146,7 @@ interface Counted {
 async function countResources(
   get: GetPath,
   wants: (name: string, definition: CustomDefinition) => boolean,
-  onLockedOut?: (others: number) => void,
+  onLockedOut?: (others: number) => Promise<void>,
 ): Promise<Counted> {
   const counts = new Map<string, number | undefined>();
   const failures: ClusterError[] = [];
@@ -174,7 +185,7 @@ async function countResources(
   // The core group has all everyday resources but one, and a single refusal proves nothing.
   const knowsEveryday = everyday.length > 0 && !discovery.failedGroups.has('');
   const isLockedOut = knowsEveryday && failures.filter(lacksPermission).length === everyday.length;
-  if (isLockedOut) onLockedOut?.(others.length);
+  if (isLockedOut) await onLockedOut?.(others.length);
   await countAll(others);
   return { counts, failures, failedGroups: discovery.failedGroups };
 }
