@@ -1,7 +1,7 @@
 /** Runs kubectl or a login plugin. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { addAbortSignal } from 'node:stream';
+import { addAbortSignal, type Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { maskMessage } from '#common/secrets/maskSecrets';
 import { cellText } from '#common/text/escape';
@@ -21,6 +21,8 @@ export interface ProgramOptions {
 
 /** A login may leave a program behind that keeps standard error open. */
 const STDERR_WAIT_MS = 200;
+/** A line that stays unfinished this long may be a prompt. */
+const PROMPT_WAIT_MS = 300;
 
 /** Yields standard output. Throws `ProgramStartError`, or the error of `failure`. */
 export async function* runProgram(
@@ -30,6 +32,7 @@ export async function* runProgram(
 ): AsyncGenerator<Uint8Array> {
   signal.throwIfAborted();
   let kill: (() => void) | undefined;
+  let endLine: (() => void) | undefined;
   try {
     const child = spawn(command, args, {
       env: { ...env },
@@ -41,9 +44,7 @@ export async function* runProgram(
     const exited = once(child, 'exit') as Promise<[number | null]>;
     // Awaited below, after the output.
     exited.catch(() => undefined);
-    child.stderr.setEncoding('utf8').on('data', (lines: string) => {
-      for (const line of lines.trimEnd().split(/\r?\n/)) onStderr(cellText(withoutPasswords(line)));
-    });
+    endLine = readLines(child.stderr, (line) => onStderr(cellText(withoutPasswords(line))));
     yield* addAbortSignal(signal, child.stdout) as AsyncIterable<Uint8Array>;
     const [code] = await exited;
     if (code === 0) return;
@@ -59,8 +60,30 @@ export async function* runProgram(
   } finally {
     // The caller may stop reading early.
     kill?.();
+    endLine?.();
   }
   throw failure();
+}
+
+/** Joins pieces into lines, since masking misses a part of a secret. Returns a function that ends the line. */
+function readLines(stream: Readable, onLine: (line: string) => void): () => void {
+  let unfinished = '';
+  let timer: NodeJS.Timeout | undefined;
+  const add = (piece: string): void => {
+    const lines = (unfinished + piece).split('\n');
+    unfinished = lines.pop() ?? '';
+    if (lines.length > 0) {
+      clearTimeout(timer);
+      timer = undefined;
+    }
+    if (unfinished !== '') timer ??= setTimeout(endLine, PROMPT_WAIT_MS);
+    for (const line of lines) onLine(line.trimEnd());
+  };
+  const endLine = (): void => {
+    if (unfinished !== '') add('\n');
+  };
+  stream.setEncoding('utf8').on('data', add).on('end', endLine);
+  return endLine;
 }
 
 /** Masks the credentials in a line of stderr. kubectl quotes a proxy's URL that it refuses. */
