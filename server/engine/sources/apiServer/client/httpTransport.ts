@@ -70,8 +70,8 @@ export class HttpTransport {
   private readonly server: URL;
   private readonly login: SharedLogin;
   private hasAnswered = false;
-  /** By the wall clock, which also runs during a sleep. */
-  private answeredAt = 0;
+  /** For each connection's number. By the wall clock, which also runs during a sleep. */
+  private readonly answeredAt = new Map<number, number>();
 
   constructor(
     private readonly settings: ContextSettings,
@@ -90,7 +90,8 @@ export class HttpTransport {
     if (ignoresAuthority(this.settings.cluster)) onWarning?.(this.notVerified, 'client');
     const { clock } = this.options;
     const maxIdleMs = options.connection === undefined ? MAX_IDLE_MS : MAX_NUMBERED_IDLE_MS;
-    if (clock.now() - this.answeredAt > maxIdleMs) this.login.disconnect();
+    const idleMs = clock.now() - (this.answeredAt.get(connection) ?? 0);
+    if (idleMs > maxIdleMs) this.login.disconnect(connection);
     try {
       const maxRetries = options.noRetries === true ? 0 : MAX_RETRIES;
       const request = { path, accept, connection, maxRetries, alsoStatus, onSend, onWarning };
@@ -100,7 +101,7 @@ export class HttpTransport {
       options.onStream?.();
       options.onReply?.(unpackedSize(response));
       yield* body;
-      this.answeredAt = clock.now();
+      this.answeredAt.set(connection, clock.now());
     } catch (error) {
       signal.throwIfAborted();
       if (error instanceof ClusterError) throw this.finalInPod(error);
@@ -127,7 +128,7 @@ export class HttpTransport {
       request.onSend?.(call.refusals.at(-1));
       const response = await this.send(request, login, signal);
       this.hasAnswered = true;
-      this.answeredAt = this.options.clock.now();
+      this.answeredAt.set(request.connection, this.options.clock.now());
       if (response.statusCode === 200) this.login.accepted(login);
       const seconds = retries < request.maxRetries ? retryAfterSeconds(response) : undefined;
       if (seconds === undefined) {

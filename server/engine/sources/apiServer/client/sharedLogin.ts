@@ -104,9 +104,9 @@ export class SharedLogin {
     if (!this.settings.user.exec) this.close();
   }
 
-  /** The next request opens a new connection. */
-  disconnect(): void {
-    if (this.login !== undefined) closeIdleSockets(this.login.agent);
+  /** The next request with this number, or else with any, opens a new connection. */
+  disconnect(connection?: number): void {
+    if (this.login !== undefined) closeIdleSockets(this.login.agent, connection);
   }
 
   /** Drops the login and its connections. Requests that are running may finish. */
@@ -168,6 +168,10 @@ export class SharedLogin {
   }
 }
 
-function closeIdleSockets({ freeSockets }: Agent): void {
-  for (const socket of Object.values(freeSockets).flatMap((each) => each ?? [])) socket.destroy();
+function closeIdleSockets({ freeSockets }: Agent, connection: number | undefined): void {
+  for (const [pool, sockets = []] of Object.entries(freeSockets)) {
+    // `logIn` ends the name of each pool with the connection's number.
+    const isChosen = connection === undefined || pool.endsWith(`:${connection}`);
+    if (isChosen) for (const socket of sockets) socket.destroy();
+  }
 }

@@ -278,6 +278,33 @@ describe('a long-lived client', () => {
     expect([sockets.size, requests.length]).toEqual([count, 2]);
   });
 
+  it('replaces only its own connection after a pause, and goes by its own last answer', async () => {
+    const { requests } = await serve();
+    const clock = manualClock();
+    const get = open({ clock });
+    for (const pauseMs of [0, 60_000]) {
+      clock.ms += pauseMs;
+      await get();
+      await get('/metrics', { connection: 10 });
+    }
+    for (const pauseMs of [60_000, 60_000]) {
+      clock.ms += pauseMs;
+      await get();
+    }
+    await get('/metrics', { connection: 10 });
+    const [first, second, third] = requests.filter(({ url }) => url === '/metrics');
+    expect(second?.socket).toBe(first?.socket);
+    expect(third?.socket).not.toBe(first?.socket);
+  });
+
+  it('ends the connections of all numbers when it is closed', async () => {
+    const { sockets } = await serve();
+    const client = connectTo('prod', options());
+    for (const connection of [0, 1]) await text(client.get('/api', { connection }));
+    client.close();
+    await expect.poll(() => [...sockets].map(({ closed }) => closed)).toEqual([true, true]);
+  });
+
   it('keeps the connection after a slow reply, and after a refusal', async () => {
     const { sockets } = await serve(({ url }, response) =>
       response.writeHead(url === '/refused' ? 403 : 200).end('body'),
