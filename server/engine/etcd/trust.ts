@@ -1,4 +1,5 @@
 /** Decides whose certificates we trust, for etcd and for contexts. Upstream: Go's `crypto/x509`. */
+import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import tls, { type SecureContext, type SecureContextOptions } from 'node:tls';
@@ -51,13 +52,17 @@ export function trustingContext(
   const store = secure.context as { addCACert(pem: string): void };
   // Once we add a root, some releases of Node.js forget these.
   const extra = fileText(env['NODE_EXTRA_CA_CERTS'] ?? '');
-  const roots = [extra, ...systemRoots(env)].flatMap(pemBlocks);
-  for (const pem of new Set([...roots, ...(named ?? [])])) store.addCACert(pem);
+  const ofSystem = [...new Set(systemRoots(env).flatMap(pemBlocks))].filter(isUnexpired);
+  for (const pem of [...pemBlocks(extra), ...ofSystem, ...(named ?? [])]) store.addCACert(pem);
   return secure;
 }
 
 /** Splits a bundle, since Node.js stops at a damaged certificate, and Go skips it. Never empty. */
 const pemBlocks = (text: string): string[] => text.split(/^(?=-----BEGIN )/m);
+
+/** OpenSSL would prefer an expired intermediate of the system to its renewal that the server sends. */
+const isUnexpired = (pem: string): boolean =>
+  orElse(() => Date.parse(new X509Certificate(pem).validTo) > Date.now(), false);
 
 /** TLS options that let Electron accept Ed25519 server keys, and the P-521 key of `etcd --auto-tls`. */
 function signatureOptions(): { sigalgs?: string } {

@@ -1,4 +1,5 @@
 /** Whom a context trusts, and as whom it acts. No kubectl is there to fall back on. */
+import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer as createTlsServer } from 'node:https';
 import { connect, createServer, type Socket } from 'node:net';
@@ -9,6 +10,7 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { showWarningsOnce } from '#engine/notices/serverWarnings';
 import { kubeconfigText, listen, startFakeApiServer } from '#test/apiServer/fakeApiServer';
 import { makeCertificates } from '#test/network/certificates';
+import { issueCertificate, type Identity } from '#test/network/x509';
 import { tempFolder } from '#test/tempFolder';
 import { openClient } from './support';
 
@@ -114,6 +116,26 @@ describe('without an authority', () => {
 
   it('refuses a server that no root has signed', async () => {
     expect((await read({ env: { SSL_CERT_FILE: wrongCa } })).requests).toEqual([]);
+  });
+
+  it('accepts a renewed intermediate although the system still has the expired one', async () => {
+    pretendPlatform('linux');
+    const identity = (commonName: string): Identity => ({
+      commonName,
+      ...generateKeyPairSync('ec', { namedCurve: 'P-256' }),
+    });
+    const [root, issuer, host] = [identity('Root'), identity('Issuer'), identity('Host')];
+    const intermediate = (isExpired: boolean) =>
+      issueCertificate(issuer, root, { isCa: true, isExpired });
+    const cert = issueCertificate(host, issuer, { names: ['127.0.0.1'] }) + intermediate(false);
+    const key = host.privateKey.export({ format: 'pem', type: 'pkcs8' });
+    const port = await listen(createTlsServer({ cert, key }, (_, response) => response.end('ok')));
+    const env = {
+      NODE_EXTRA_CA_CERTS: file(issueCertificate(root, root)),
+      SSL_CERT_FILE: file(intermediate(true)),
+    };
+    const { result } = await read({ cluster: { server: `https://127.0.0.1:${port}` }, env });
+    expect(result).toBe('ok');
   });
 
   it.each(['darwin', 'win32'] as const)('trusts the store of %s', async (platform) => {
