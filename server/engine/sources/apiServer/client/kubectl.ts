@@ -1,6 +1,12 @@
 /** The fallback transport: the user's own kubectl. `get --raw` and `api-resources` only send GET requests. */
 import { cellText } from '#common/text/escape';
-import { ClusterError, StatusError, type ClusterErrorKind, type StatusFields } from './errors';
+import {
+  ClusterError,
+  LostConnectionError,
+  StatusError,
+  type ClusterErrorKind,
+  type StatusFields,
+} from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
 
 export interface GetOptions {
@@ -60,12 +66,17 @@ const KIND_BY_LINE: readonly (readonly [RegExp, ClusterErrorKind])[] = [
   ],
 ];
 
+const LOST_CONNECTION = /^Unable to connect .*(?:EOF|timeout|connection reset by peer)$/;
+
 /** What kubectl prints itself: errors, warnings and log lines. Other lines may be a login plugin's. */
 const OWN_LINE = /^(?:[Ee]rror\b|Warning: |Unable to connect |The connection to |[IWEF]\d{4} )/;
 
 export const mayBePluginLine = (line: string): boolean => !OWN_LINE.test(line);
 
-/** Yields kubectl's output. An error that `kubectl config` prints is not passed on: it becomes the `cause` of ours. */
+/**
+ * Yields kubectl's output. Throws `StatusError` if kubectl prints the server's refusal. An error that
+ * `kubectl config` prints is not passed on: it becomes the `cause` of ours.
+ */
 function runKubectl(
   args: readonly string[],
   what: string,
@@ -74,20 +85,24 @@ function runKubectl(
   const file = options.kubeconfig === undefined ? [] : [`--kubeconfig=${options.kubeconfig}`];
   let kind: ClusterErrorKind = args[0] === 'config' ? 'config' : 'other';
   let cause: string | undefined;
+  let status: StatusFields | undefined;
+  let isLost = false;
   const onStderr = (line: string): void => {
+    status ??= parseStatusLine(line);
+    isLost ||= LOST_CONNECTION.test(line);
     kind = KIND_BY_LINE.find(([pattern]) => pattern.test(line))?.[1] ?? kind;
     if (args[0] === 'config' && line.startsWith('error: ')) cause ??= line.replace('error: ', '');
     else options.onStderr(line);
   };
-  const failure = (): ClusterError =>
-    new ClusterError(`kubectl could not read ${what}${cause ? `: ${cause}` : ''}`, { kind, cause });
+  const failure = (): ClusterError => {
+    const message = `kubectl could not read ${what}${cause ? `: ${cause}` : ''}`;
+    if (status !== undefined) return new StatusError(message, status);
+    return new (isLost ? LostConnectionError : ClusterError)(message, { kind, cause });
+  };
   return runProgram(['kubectl', ...args, ...file], failure, { ...options, onStderr });
 }
 
-/**
- * Yields the output of `kubectl get --raw`. Throws `StatusError` if kubectl prints the server's
- * refusal.
- */
+/** Yields the output of `kubectl get --raw`. */
 export async function* getRaw(
   { context, prefix }: KubectlTarget,
   path: string,
@@ -95,19 +110,12 @@ export async function* getRaw(
   onWarning: GetOptions['onWarning'],
 ): AsyncGenerator<Uint8Array> {
   const what = `${cellText(path)} in context ${cellText(context)}`;
-  let status: StatusFields | undefined;
   const onStderr = (line: string): void => {
-    status ??= parseStatusLine(line);
     if (onWarning && line.startsWith('Warning: ')) onWarning(line.replace('Warning: ', ''));
     else options.onStderr(line);
   };
-  try {
-    const args = [`--context=${context}`, 'get', '--raw', prefix + path];
-    yield* runKubectl(args, what, { ...options, onStderr });
-  } catch (error) {
-    if (status === undefined || !(error instanceof ClusterError)) throw error;
-    throw new StatusError(error.message, status);
-  }
+  const args = [`--context=${context}`, 'get', '--raw', prefix + path];
+  yield* runKubectl(args, what, { ...options, onStderr });
 }
 
 /** Makes kubectl read the server's discovery, and cache it in this folder. */
@@ -205,11 +213,11 @@ const STATUS_BY_REASON: ReadonlyMap<string, number> = new Map([
 
 /** Reads the server's Status from a line of kubectl's errors. Undefined for any other line. */
 function parseStatusLine(line: string): StatusFields | undefined {
-  // For a 401, kubectl prints one word, which is both the reason and the message.
-  const [, reason = '', upstream = ''] =
-    /^Error from server \((\w+)\): (.*)$/.exec(line) ??
-    /^error: You must be logged in to the server \(((Unauthorized))\)$/.exec(line) ??
-    [];
+  // For a 401, kubectl prints only the message.
+  const [, message] = /^error: You must be logged in to the server \((.*)\)$/.exec(line) ?? [];
+  if (message !== undefined)
+    return { status: 401, reason: 'Unauthorized', upstream: message, continueToken: '' };
+  const [, reason = '', upstream = ''] = /^Error from server \((\w+)\): (.*)$/.exec(line) ?? [];
   const status = STATUS_BY_REASON.get(reason);
   if (status === undefined) return undefined;
   // kubectl calls a gateway's 403 Forbidden too. Only Kubernetes has the word in its message.

@@ -10,7 +10,6 @@ import { ClusterError } from './errors';
 import {
   fillDiscoveryCache,
   getRaw,
-  mayBePluginLine,
   type GetOptions,
   type KubectlOptions,
   type KubectlTarget,
@@ -21,6 +20,10 @@ const Groups = v.object({
   groups: v.array(v.looseObject({ name: v.string(), versions: v.array(Version) })),
 });
 const Resources = v.object({ groupVersion: v.string(), resources: v.array(v.unknown()) });
+
+/** kubectl's log, a group that is down, or a wrapper without the command. Other errors may be a login plugin's. */
+const DISCOVERY_NOISE =
+  / (?:memcache|request)\.go:\d+\] |^error: (?:unable to retrieve the complete list|unknown command)/;
 
 /** Like `getRaw`, but adds the resources to the reply if we asked for aggregated discovery. */
 export async function* getWithKubectl(
@@ -42,11 +45,8 @@ export async function* getWithKubectl(
 async function discover(context: string, options: KubectlOptions): Promise<string | undefined> {
   const folder = await mkdtemp(join(tmpdir(), 'etcd-list-discovery-')).catch(() => undefined);
   if (folder === undefined) return undefined;
-  // kubectl also complains about a group that is down, which may not matter to the user.
-  const complaints: string[] = [];
   const onStderr = (line: string): void => {
-    if (mayBePluginLine(line)) options.onStderr(line);
-    else complaints.push(line);
+    if (!DISCOVERY_NOISE.test(line)) options.onStderr(line);
   };
   try {
     const failure = await fillDiscoveryCache(context, folder, { ...options, onStderr }).catch(
@@ -58,8 +58,6 @@ async function discover(context: string, options: KubectlOptions): Promise<strin
     const groups = await readCache(folder).catch(() => undefined);
     const wouldFailAgain = failure?.kind === 'login' || failure?.kind === 'unreachable';
     if (groups !== undefined || !wouldFailAgain) return groups;
-    // The lines before the last are its log, which repeats the error.
-    for (const line of complaints.slice(-1)) options.onStderr(line);
     throw failure;
   } finally {
     // A kubectl that we have just ended may still hold a file.

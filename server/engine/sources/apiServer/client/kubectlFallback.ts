@@ -4,6 +4,7 @@ import { untilAborted } from '#common/files/smallFile';
 import { cellText } from '#common/text/escape';
 import {
   ClusterError,
+  LostConnectionError,
   MissingContextError,
   NeedsKubectlError,
   StatusError,
@@ -66,7 +67,8 @@ export class KubectlFallback {
     } catch (error) {
       if (error instanceof StatusError) answered();
       const isUnreachable = error instanceof ClusterError && error.kind === 'unreachable';
-      if (isTrial && isUnreachable && !this.hasConnected)
+      const wouldFailAgain = isUnreachable && !(error instanceof LostConnectionError);
+      if (isTrial && wouldFailAgain && !this.hasConnected)
         this.failure = { error, until: this.clock.monotonic() + PAUSE_MS };
       throw error;
     } finally {

@@ -60,6 +60,7 @@ echo '${list('shop.test/v2', 'carts')}' >$d/v2/serverresources.json`;
 *down.test/v1) echo '${list('down.test/v1', 'tills')}' ;;
 *) echo '${list('shop.test/v1', 'carts')}' ;;
 esac`;
+  const LOG = 'E0102 03:04:05.000006 7 memcache.go:265] no group list';
   const paths = (calls: string[]) => calls.map((call) => /\/api\S*|api-resources/.exec(call)?.[0]);
 
   it('takes one process, asks again only for a group that failed, and leaves no files', async () => {
@@ -93,16 +94,38 @@ esac`;
     ['leaves a damaged cache', `${CACHE}; echo { >$d/servergroups.json`],
     ['leaves a cache of another form', `${CACHE}; echo {} >$d/servergroups.json`],
   ])('reads each group if kubectl %s', async (_, apiResources) => {
-    const { client, calls } = open(kubectl(apiResources));
+    const { client, calls, lines } = open(kubectl(apiResources));
     const names = await new Discovery(client.get).definitionNames();
     expect([names, calls().length]).toEqual([['carts.shop.test', 'tills.down.test'], 5]);
+    expect(lines).toEqual([expect.stringContaining('goes through kubectl')]);
+  });
+
+  it.each([
+    'Error loading the session: log in again',
+    'error: the account is locked',
+    'F0102 03:04:05.000006 7 login.go:12] no active account',
+  ])('shows why a plugin failed: %s', async (why) => {
+    const last = 'Unable to connect to the server: getting credentials: exec: failed';
+    const wait = 'I0102 03:04:05.000006 7 request.go:697] Waited for 1s';
+    const { client, lines } = open(kubectl(`echo "${why}\n${wait}\n${last}" >&2; exit 1`));
+    await expect(new Discovery(client.get).definitionNames()).rejects.toThrow('could not read');
+    expect(lines).toEqual([why, last]);
+  });
+
+  it('knows a 401 by the words that kubectl has for it in a discovery', async () => {
+    const upstream = 'the server has asked for the client to provide credentials';
+    const line = `error: You must be logged in to the server (${upstream})`;
+    const { client, calls } = open(kubectl(`echo "${line}" >&2; exit 1`));
+    const reading = new Discovery(client.get).definitionNames();
+    await expect(reading).rejects.toMatchObject({ status: 401, upstream });
+    expect(calls()).toHaveLength(1);
   });
 
   it.each([
     ['Unable to connect to the server: tls: failed to verify certificate', 'unreachable'],
     ['error: You must be logged in to the server', 'login'],
   ])('starts no second kubectl after "%s"', async (line, kind) => {
-    const { client, calls, lines } = open(kubectl(`echo "E0102 log\n${line}" >&2; exit 1`));
+    const { client, calls, lines } = open(kubectl(`echo "${LOG}\n${line}" >&2; exit 1`));
     await expect(new Discovery(client.get).definitionNames()).rejects.toMatchObject({ kind });
     expect([calls().length, lines]).toEqual([1, [line]]);
   });
@@ -143,6 +166,17 @@ describe('a server that we cannot verify', () => {
     await get();
     expect(calls()).toHaveLength(2);
   });
+
+  it.each(['EOF', 'net/http: TLS handshake timeout', 'read: connection reset by peer'])(
+    'is tried again at once after a fault that may pass: %s',
+    async (fault) => {
+      const script = `echo "Unable to connect to the server: ${fault}" >&2; exit 1`;
+      const { get, calls } = open(script, await distrusted());
+      await get();
+      await get();
+      expect(calls()).toHaveLength(2);
+    },
+  );
 
   it('is tried again at once if kubectl failed for another reason', async () => {
     const { get, calls } = open('exit 1', await distrusted());
