@@ -186,7 +186,8 @@ describe('the ping of a quiet watch', () => {
     ['a plugin', 0, { exec: { command: 'login' } }],
     ['a merge key', 0, { '<<': { exec: { command: 'login' } } }],
     ['a merge key in its plugin', 0, { exec: { '<<': { command: 'login' } } }],
-    ['an auth-provider', 0, { 'auth-provider': { name: 'oidc' } }],
+    ['an auth-provider that may prompt', 0, { 'auth-provider': { name: 'azure' } }],
+    ['the auth-provider oidc', 1, { 'auth-provider': { name: 'oidc' } }],
   ])('through kubectl, for a user with %s, starts %i processes', async (_, count, user) => {
     const script = `case "$*" in *watch=*) exec sleep 60 ;; esac; echo '${EMPTY_LIST}'; exit`;
     const { source, calls } = await openWithKubectl(user, script);
