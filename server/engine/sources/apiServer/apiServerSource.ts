@@ -378,7 +378,8 @@ export class ApiServerSource implements Source {
 
   async reportedUsage(signal: AbortSignal, options?: CountOptions): Promise<ServerUsage> {
     const { reportedUsage } = await import('./reportedUsage');
-    const { clock, contextNamespace: namespace = 'default' } = this;
+    const { clock } = this;
+    const namespace = (): string => this.contextNamespace ?? 'default';
     return reportedUsage({ get: this.getter(signal), clock, namespace, signal, ...options });
   }
 

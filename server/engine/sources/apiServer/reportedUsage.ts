@@ -46,8 +46,8 @@ const EVERYDAY_RESOURCES = new Set([
 interface Reading extends CountOptions {
   readonly get: GetPath;
   readonly clock: Clock;
-  /** The context's namespace. */
-  readonly namespace: string;
+  /** The context's namespace, which is known only after a request. */
+  readonly namespace: () => string;
   readonly signal: AbortSignal;
 }
 
@@ -85,6 +85,7 @@ async function listedUsage(reading: Reading, refusal: StatusError): Promise<Serv
   const onLockedOut = async (others: number): Promise<void> => {
     const isStoppedTenant = stopsIfLockedOut === 'tenant' && (await mayListOwnPods(reading));
     if (isStoppedTenant || stopsIfLockedOut === 'anyAccount') throw new LockedOutError(refusal);
+    signal.throwIfAborted();
     reading.onLockedOut?.(others);
   };
   const { counts, failures, failedGroups } = await countResources(get, isStored, onLockedOut);
@@ -119,8 +120,7 @@ async function listedUsage(reading: Reading, refusal: StatusError): Promise<Serv
 }
 
 function mayListOwnPods({ get, namespace }: Reading): Promise<boolean> {
-  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods?limit=1`;
-  return getJson(get, path).then(
+  return countObjects(get, `/api/v1/namespaces/${encodeURIComponent(namespace())}/pods`).then(
     () => true,
     () => false,
   );
@@ -164,8 +164,9 @@ async function countResources(
       try {
         const [name, version] = [definitionName(each), each.versions[0]?.name ?? 'v1'];
         const { servedBy } = await discovery.resolveServer(name, version, each.servedBy);
+        const path = `${versionPath(each.group, version)}/${encodeURIComponent(each.plural)}`;
         if (servedBy === 'otherServer') counts.delete(name);
-        else counts.set(name, await countObjects(get, each, version));
+        else counts.set(name, await countObjects(get, path));
       } catch (error) {
         keep(error);
         if (!['timeout', 'unreachable'].includes((error as ClusterError).kind)) continue;
@@ -190,12 +191,7 @@ async function countResources(
   return { counts, failures, failedGroups: discovery.failedGroups };
 }
 
-async function countObjects(
-  get: GetPath,
-  { group, plural }: CustomDefinition,
-  version: string,
-): Promise<number | undefined> {
-  const path = `${versionPath(group, version)}/${encodeURIComponent(plural)}`;
+async function countObjects(get: GetPath, path: string): Promise<number | undefined> {
   // We count every resource, so a warning that one is deprecated does not concern the user.
   const options = { accept: TABLE, onWarning: () => undefined };
   const reply = await getJson((each) => get(each, options), `${path}?limit=1&includeObject=None`);
