@@ -26,6 +26,7 @@ export class StartedPrograms {
   ) {
     const { env, stdin, kubeconfig, onStderr } = shared;
     const keep = (line: string): void => {
+      if (line === '') return;
       const lines = [...this.lastLines, line.slice(0, MAX_LINE_LENGTH)];
       // Keep the error about a missing plugin, even if kubectl's advice has pushed it out.
       const cause = lines.slice(0, -KEPT_LINES).findLast((each) => MISSING_PLUGIN.test(each));

@@ -601,6 +601,12 @@ describe('kubectl', () => {
     await expect(open()()).rejects.toMatchObject({ kind, message });
   });
 
+  it('keeps the cause of a failure, although empty lines follow it', async () => {
+    script('bin/kubectl', `${CONFIG_VIEW}\nprintf 'No session.\\nLog in\\n\\n\\n' >&2; exit 1`);
+    const message = 'kubectl could not read /api in context prod: No session. Log in';
+    await expect(open()()).rejects.toMatchObject({ message });
+  });
+
   it('names a missing login plugin, although advice follows the error', async () => {
     const cause =
       'Unable to connect to the server: getting credentials: exec: executable sso not found';
