@@ -119,7 +119,7 @@ export class LockedOutError extends StatusError {
 /** Nothing was sent: it would fetch whole Secrets without an Accept header, which kubectl cannot set. */
 export class NeedsAcceptError extends ClusterError {}
 
-/** kubectl's connection broke or timed out, so the next kubectl may connect. */
+/** kubectl's connection broke or its handshake timed out, so the next kubectl may connect. */
 export class LostConnectionError extends ClusterError {}
 
 /** kubectl or a login plugin is missing, or did not start. */

@@ -66,7 +66,7 @@ const KIND_BY_LINE: readonly (readonly [RegExp, ClusterErrorKind])[] = [
   ],
 ];
 
-const LOST_CONNECTION = /^Unable to connect .*(?:EOF|timeout|connection reset by peer)$/;
+const LOST_CONNECTION = /^Unable to connect .*(?:EOF|handshake timeout|connection reset by peer)$/;
 
 /** What kubectl prints itself: errors, warnings and log lines. Other lines may be a login plugin's. */
 const OWN_LINE = /^(?:[Ee]rror\b|Warning: |Unable to connect |The connection to |[IWEF]\d{4} )/;

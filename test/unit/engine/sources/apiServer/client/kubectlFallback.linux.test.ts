@@ -178,6 +178,13 @@ describe('a server that we cannot verify', () => {
     },
   );
 
+  it('makes waiting requests sit through only one dial that times out', async () => {
+    const line = 'Unable to connect to the server: dial tcp 127.0.0.1:1: i/o timeout';
+    const { get, calls } = open(`echo "${line}" >&2; exit 1`, await distrusted());
+    await Promise.all([get(), get(), get()]);
+    expect(calls()).toHaveLength(1);
+  });
+
   it('is tried again at once if kubectl failed for another reason', async () => {
     const { get, calls } = open('exit 1', await distrusted());
     await Promise.all([get(), get()]);
