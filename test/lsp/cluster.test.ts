@@ -510,6 +510,33 @@ describe('asking once', () => {
     await shows('beta.yaml');
   });
 
+  it.each([
+    ['/apis/argoproj.io/v1alpha1', 503],
+    ['/apis', 503],
+    ['/apis', 429],
+  ])('keeps a warning and the new lists if %s then answers %i', async (path, status) => {
+    const rollout = { ...orders(), apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout' };
+    const stored = [...SHOP, rollout];
+    let isDown = false;
+    const { open, save, shows, requests } = await editor(stored, {
+      override: ({ pathname }) => (pathname === path && isDown ? [status, {}] : undefined),
+    });
+    await open('beta.yaml', service('beta', { tier: 'beta' }));
+    await shows('beta.yaml', 'selects-nothing');
+    await open('cart.yaml', service('cart', { team: 'cart' }));
+    await shows('cart.yaml', 'selects-nothing');
+    isDown = true;
+    stored.push(deployment('cart', { team: 'cart' }));
+    const clock = vi.spyOn(systemClock, 'monotonic');
+    clock.mockImplementation(() => performance.now() + 600_000);
+    server.after(() => clock.mockRestore());
+    const sent = requests.length;
+    await save('beta.yaml');
+    await shows('cart.yaml');
+    await shows('beta.yaml', 'selects-nothing');
+    expect(requests.slice(sent).filter(({ url }) => url === path)).toHaveLength(1);
+  });
+
   it('reads /metrics once for the status bar and the side bar, and again at Refresh', async () => {
     const { client, requests } = await editor(SHOP);
     for (const reads of [1, 2]) {

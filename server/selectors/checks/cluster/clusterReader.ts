@@ -156,7 +156,8 @@ export class ClusterReader {
   /** Reads the monitors and policies of all namespaces: a changed label may break any of them. */
   async readOuterSelectors(): Promise<void> {
     // The change may break a monitor whose kind was installed after the earlier discovery.
-    const kinds = (await this.currentKinds()).filter((kind) => kind.crossesNamespaces);
+    if (this.kinds === this.earlierKinds) this.kinds = undefined;
+    const kinds = (await this.storedKinds()).filter((kind) => kind.crossesNamespaces);
     await this.inParallel(kinds, (kind) => this.read(kind, ALL, CLUSTER_LIMITS.withoutAsking));
   }
 
@@ -171,7 +172,13 @@ export class ClusterReader {
     const whole = [...namespaces].filter((it) => stored.has(it) && stored.isComplete('pods', it));
     if (whole.length === 0) return;
     const earlier = new Set((await this.earlierKinds)?.map(({ resource }) => resource));
-    const added = (await this.currentKinds()).filter(({ resource }) => !earlier.has(resource));
+    // This discovery only adds kinds: if it fails, for one group or for all, the known ones stay.
+    if (this.kinds === this.earlierKinds)
+      this.kinds = this.source.definitionNames(this.options.signal).then(
+        (names) => storedKinds([...new Set([...earlier, ...names])]),
+        () => storedKinds([...earlier]),
+      );
+    const added = (await this.storedKinds()).filter(({ resource }) => !earlier.has(resource));
     const lists = whole.flatMap((each) => added.map((kind) => [kind, each] as const));
     await this.inParallel(lists, ([kind, namespace]) => this.readOrSkip(kind, namespace));
   }
@@ -202,12 +209,6 @@ export class ClusterReader {
 
   readNodes(): Promise<void> {
     return this.read(NODES, ALL);
-  }
-
-  /** Like `storedKinds`, but never from the earlier reader's discovery. */
-  private currentKinds(): Promise<readonly StoredKind[]> {
-    if (this.kinds === this.earlierKinds) this.kinds = undefined;
-    return this.storedKinds();
   }
 
   private storedKinds(): Promise<readonly StoredKind[]> {
