@@ -267,12 +267,10 @@ export class Builds {
     const { resources = [], components = [], hasUnknownSelectors = true } = overlay ?? {};
     const inResource = (path: string): readonly BuiltObject[] => {
       const base = overlays.byFolder.get(path);
-      if (base !== undefined) {
-        const ofBase = this.shared(this.bases, base, () => this.objectsOf(base, [], budget));
-        // This build's limit may have cut the base short, and a smaller build needs all of it.
-        if (budget.left < 0) this.bases.delete(base);
-        return ofBase;
-      }
+      // A smaller build may need this base, so it must not be cached as too large.
+      if (base !== undefined && budget.left <= 0 && !this.bases.has(base)) return PAST_LIMIT;
+      if (base !== undefined)
+        return this.shared(this.bases, base, () => this.objectsOf(base, [], budget));
       const entries = this.index.entriesOf(path);
       return entries.length > 0 || LOCAL_FILE.test(path) ? entries.map(unbuilt) : UNREAD;
     };

@@ -6,7 +6,7 @@ import { coverSelectors } from '#selectors/checks/coverage';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { Search } from '#selectors/language/across/search';
 import { Builds } from '#selectors/language/kustomize/builds';
-import { MAX_OVERLAYS } from '#selectors/language/kustomize/overlays';
+import { MAX_OVERLAYS, Overlays } from '#selectors/language/kustomize/overlays';
 import { openDocument } from '#selectors/language/openDocument';
 import { codes, deployment, object, service, type Files } from './support';
 
@@ -124,6 +124,18 @@ describe('a Kustomize build', () => {
       'all/kustomization.yaml not-checked',
     ]);
     expect(found).toContain('prod/kustomization.yaml selects-no-pod');
+  });
+
+  it('follows a base that includes itself only for the first of its overlays', async () => {
+    const spy = vi.spyOn(Overlays.prototype, 'at');
+    onTestFinished(() => spy.mockRestore());
+    const { found } = await checkWith({
+      'base/kustomization.yaml': 'resources: [../base]',
+      'dev/kustomization.yaml': 'resources: [../base]',
+      'prod/kustomization.yaml': 'resources: [../base]',
+    });
+    expect(found).toContain('prod/kustomization.yaml not-checked');
+    expect(spy.mock.calls.length).toBeLessThan(2 * (MAX_OVERLAYS - 1));
   });
 
   it('counts a base once, however many of its parts use it', async () => {
