@@ -148,8 +148,8 @@ async function readAsLog(bytes: Buffer, { clock, signal }: Context): Promise<Log
 }
 
 const COUNTED_KEY = /\d\s+"?\//;
-/** Thousands of something, padded as `uniq -c` prints them. Neither a status nor typed words look so. */
-const LARGE_COUNT = /^ +\d{4,} /m;
+/** Thousands, padded as `uniq -c` prints them, or millions. Neither a status nor typed words look so. */
+const LARGE_COUNT = /^(?: +\d{4,}|\d{7,8}) /m;
 /** With only one dot, any other ending is more likely that of a file. */
 const API_GROUP = /\.(?:io|com|org|net|dev|sh|co|ai|cloud|run|tech|[\w-]+\.[a-z]+)$/;
 

@@ -50,6 +50,7 @@ describe('a number before a word', () => {
     '404 no',
     '3 main.go',
     '6443 refused',
+    '1767225600 refused',
     '    502 gateway',
     '      3 errors\n     12 warnings',
   ])('is no count of stored objects in %j', async (text) => {
@@ -65,6 +66,7 @@ describe('a number before a word', () => {
     '71 kettles.example.com',
     '71 /registry/kettles',
     '     71 kettles\n  52000 cups',
+    '1200000 kettles\n     71 cups',
     '   7100 kettles.shop\n     71 cups',
   ])('is a count in %j', async (text) => {
     const { stdout, stderr } = await piped(text);
