@@ -47,7 +47,7 @@ const SWITCHES = [
   /^alias kubectl=.*_(?:-n|--(?:namespace|context|kubeconfig))/,
   // These write a context, and make it the current one.
   /^(?:aws|gcloud|az|eksctl|oci) .*\b(?:(?:update|write|create)-kubeconfig|get-credentials)\b/,
-  /^(?:kind export kubeconfig|doctl .* kubeconfig save|tsh kube login|vcluster connect)\b/,
+  /^(?:kind export kubeconfig|doctl .* kubeconfig save|tsh kube login|vcluster connect(?!.* -- ))\b/,
   /^(?:cp|mv|ln|scp) .* [^ :]*\.kube\/config$/,
 ];
 
