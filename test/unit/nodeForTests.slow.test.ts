@@ -17,10 +17,9 @@ const check = `(await import(${urlOf('../support/runner/nodeForTests.mjs')})).ch
 it.each(['18.20.8', '20.18.3', '21.7.3', '22.0.0', '22.11.0'])(
   'the tests refuse Node.js %s, and name the versions that work',
   (version) => {
-    expect(runAs(version, check)).toMatchObject({
-      status: 1,
-      stderr: expect.stringContaining('20.19 or a later 20, or 22.12 or newer'),
-    });
+    const { status, stderr } = runAs(version, check);
+    expect(stderr).toContain('20.19 or a later 20, or 22.12 or newer');
+    expect(status).toBe(1);
   },
 );
 
