@@ -1,5 +1,6 @@
 /** Label selectors: valid, nearly valid, and random. */
 import fc from 'fast-check';
+import type { Pairs } from '../oracle';
 import { weighted } from '../plans/chance';
 import { conjunction, joined, ofChance, sets, torn, type Given } from './given';
 
@@ -104,7 +105,11 @@ export const labelText: fc.Arbitrary<Given> = weighted(
   [1, ofChance(joined(['a', '=', ',', 'in', '(', ')', ' ', '!', 'b', '>1'], 14))],
 );
 
-export const labelSets = sets(keys, [...common, ...common, ...numbers, '', '-5', 'app']);
+const randomSets = sets(keys, [...common, ...common, ...numbers, '', '-5', 'app']);
+/** Random sets meet the bound of `<` or `>` so rarely that some seeds never do. */
+const setsAtBounds = numbers.map((number): Pairs => keys.map((name) => [name, number]));
+
+export const labelSets = randomSets.map((random) => [...random, ...setsAtBounds]);
 
 const operators = ['=', '==', '!=', '<', '>', 'in', 'notin', 'exists', '!'];
 
