@@ -214,6 +214,8 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     panel.host.notify('inspectToken', { text: tokenAfter(1) });
     await says('/registry/pods/web/pod-1');
     await panel.host.tell('focusQuery', null);
+    const hasFocus = () => panel.textbox('labels').evaluate((box) => box.matches(':focus'));
+    await expect.poll(hasFocus).toBe(true);
     await panel.page.keyboard.type('app=web');
     expect(await panel.textbox('labels').inputValue()).toBe('app=web');
   });
