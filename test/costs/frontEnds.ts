@@ -49,7 +49,7 @@ export async function askRun(yard: Yard, source: SourceName): Promise<Answer> {
   const text = stderr.slice(stderr.search(/^LINE /m));
   const [header = '', ...rows] = text.split('\n', LINES.length + 1);
   const figures = rows.map((row) => {
-    const cells = [...(row.match(/(?<= done .*)(?:~?\d[\d,]*|–)/g) ?? [])];
+    const cells = [...(row.match(/(?<=^ *\d+ +\S+ .*)(?:~?\d[\d,]*|–)/g) ?? [])];
     const keys = header.includes('KEYS') ? (cells.shift() ?? '') : UNKNOWN;
     const scanned = header.includes('SCANNED') ? (cells.shift() ?? '') : UNKNOWN;
     return { keys, scanned };

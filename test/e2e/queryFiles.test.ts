@@ -74,8 +74,8 @@ describeVSCode(
         code,
         /^Most keys from etcd: line \d, pods, [\d,]+ for 3 rows$/m,
       );
-      expect(found).toMatch(/^LINE +RESOURCE +STATE +KEYS +ROWS +REQUESTS +BYTES +QUERY$/m);
-      expect(found).toMatch(/^ +8 +nodes +done .* Nodes$/m);
+      expect(found).toMatch(/^LINE +RESOURCE +KEYS +ROWS +REQUESTS +BYTES +QUERY$/m);
+      expect(found).toMatch(/^ +8 +nodes +\d.* Nodes$/m);
       expect(found).toMatch(/^NAMESPACE +NAME +READY +STATUS /m);
       expect(found).toMatch(/^### first · pods -l app=nginx limit 3 · demo$/m);
       expect(found).toMatch(/^### The next three · pods -l app=nginx limit 3 · demo$/m);

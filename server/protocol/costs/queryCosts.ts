@@ -91,6 +91,7 @@ function barColumn(queries: readonly QueryCost[], workOf: WorkOf, name: keyof Ru
 function columnsOf(queries: readonly QueryCostRow[]): Column[] {
   const hasServer = queries.some(({ cluster }) => cluster);
   const hasRun = queries.some(({ run }) => run);
+  const areAllDone = queries.every(({ state }) => state === 'done');
   const ofRun: WorkOf = ({ run }) => run ?? {};
   const ranked = hasServer ? newestWork : ofRun;
   const withBar = (header: string, workOf: WorkOf, name: keyof RunWork): Column[] => [
@@ -102,7 +103,7 @@ function columnsOf(queries: readonly QueryCostRow[]): Column[] {
   const columns: Column[] = [
     { header: 'LINE', cell: ({ line }) => String(line) },
     { header: 'RESOURCE', cell: resource, isText: true },
-    { header: 'STATE', cell: ({ state }) => state, isText: true },
+    { header: 'STATE', cell: ({ state }) => (areAllDone ? '' : state), isText: true },
     ...withBar('KEYS', ranked, 'keys'),
     ...withBar('SCANNED', ranked, 'scanned'),
   ];

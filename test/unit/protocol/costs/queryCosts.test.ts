@@ -43,14 +43,14 @@ it('scales keys and scans apart, marks worked-out figures, and tells 0 from unkn
 it("keeps our run's keys apart from the API server's", () => {
   const [header, first, second] = queryCostTable([{ ...pods, run: { keys: 450 } }, prefix]);
   expect(header).toMatch(/ KEYS +SCANNED +THIS RUN +ROWS /);
-  expect(first).toMatch(/ done +0 +20,000 +░+ +450 +███ /);
-  expect(second).toMatch(/ done +– +– +900 +██████ /);
+  expect(first).toMatch(/ pods +0 +20,000 +░+ +450 +███ /);
+  expect(second).toMatch(/\/ +– +– +900 +██████ /);
 });
 
-it('drops the columns without a figure, also from the legend, but keeps one of zeros', () => {
+it('drops STATE if all are done, and the columns without a figure, also from the legend, but keeps one of zeros', () => {
   expect(queryCostTable([row(5, 'pods', known({ keys: 0, scanned: 9 }))])).toEqual([
-    'LINE  RESOURCE  STATE  KEYS  SCANNED          ROWS   BYTES  QUERY',
-    '   5  pods      done      0        9  ░░░░░░     2  4.6 kB  q',
+    'LINE  RESOURCE  KEYS  SCANNED          ROWS   BYTES  QUERY',
+    '   5  pods         0        9  ░░░░░░     2  4.6 kB  q',
     'Your API server: KEYS from etcd, SCANNED in its cache',
     'BYTES: whole objects, as JSON · ~ worked out · – no figure',
   ]);
@@ -66,7 +66,7 @@ it('keeps the figures within 60 columns for a long resource', () => {
     { ...pods, resource: '/registry/example.com/widgets/' },
     events,
   ]);
-  expect(line?.slice(0, 60)).toMatch(/^ +5 +\/registry\/exampl… +done .* 20,000/);
+  expect(line?.slice(0, 60)).toMatch(/^ +5 +\/registry\/exampl… .* 20,000 +░+ +2$/);
 });
 
 it("ranks by the API server's work, and says what it did not compare", () => {
