@@ -13,7 +13,7 @@ import { describeMembers } from '#engine/sources/describe/describeMembers';
 import { gatesInVersion } from '#engine/store/cache/versions/gates';
 import type { Fact, ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { ConnectionHolder } from './connections/connectionHolder';
-import type { OpenStatus } from './connections/openConnection';
+import type { OpenConnection, OpenStatus } from './connections/openConnection';
 
 type ServerSettings = Pick<
   InitializationOptions,
@@ -57,6 +57,19 @@ export function connectionFacts(
     ...(isOff && { gates: { ...facts.gates, EtcdRangeStream: false } }),
     versionFrom: versionSource(facts.origins.version),
   };
+}
+
+/** Gathers the facts about the server of a context that has run a list. */
+export function servingFacts(
+  { serverDescription, name }: Pick<OpenConnection, 'serverDescription' | 'name'>,
+  settings: ServerSettings,
+): ServerFacts {
+  // The setting lets Explain speak of any version, but this server has its own.
+  const hidesVersion = serverDescription.version === undefined;
+  const given = settingsEvidence(settings).filter(
+    ({ version }) => hidesVersion || version === undefined,
+  );
+  return gatherFacts([...given, { ...serverDescription, origin: { kind: 'context', name } }]);
 }
 
 export function settingsEvidence(settings: ServerSettings): Evidence[] {

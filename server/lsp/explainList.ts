@@ -19,6 +19,7 @@ import {
   chainsOf,
 } from '#explain/answer/explanationText';
 import { RequestError } from '#engine/lists/errors';
+import { readServer } from '#engine/sources/describe/readServer';
 import type { ExplainedList, ExplainParams } from '#protocol/messages/explain';
 import { badRequest } from './failures';
 import { listedTarget } from './knownTargets';
@@ -99,7 +100,8 @@ async function measureStoredKeys(
   const { source } = connection;
 
   // The cluster may have been upgraded since we connected, and that brief read may have failed.
-  if (source.etcd) connection.serverDescription = await source.describeServer(signal);
+  if (source.etcd)
+    connection.serverDescription = await readServer(source, { signal, isThorough: true });
 
   const known = connectionFacts(holder, settings.current);
   const measure = () => measureSource(asked, source, known, { signal, notice: () => undefined });

@@ -44,6 +44,7 @@ interface CompareJob {
   readonly access: EtcdAccess;
   readonly prepared: PreparedList;
   readonly subject: ComparedSubject;
+  readonly userServer: UserServer;
 }
 
 export async function runCompare(plan: ComparePlan, context: Context): Promise<ExitCode> {
@@ -67,7 +68,10 @@ export async function runCompare(plan: ComparePlan, context: Context): Promise<E
       toTheEnd: plan.toTheEnd,
       howToRepeat: 'add --repeat=5',
     };
-    const job = { plan, context, session, access, prepared, subject };
+    const userServer = new UserServer(session.source, plan, context);
+    if (plan.output !== 'json') userServer.askBeside(prepared);
+
+    const job = { plan, context, session, access, prepared, subject, userServer };
     if (await confirmComparison(job)) await compare(job);
     else context.notes.line('not compared');
     return ExitCode.done;
@@ -132,7 +136,7 @@ async function compare(job: CompareJob): Promise<void> {
 }
 
 async function printComparison(
-  { plan, context, session, prepared, subject }: CompareJob,
+  { plan, context, prepared, subject, userServer }: CompareJob,
   comparison: Comparison,
 ): Promise<void> {
   context.notes.clearStatus();
@@ -143,7 +147,7 @@ async function printComparison(
   }
 
   const list = { ...prepared, request: { ...prepared.request, toEnd: plan.toTheEnd } };
-  const cost = await new UserServer(session.source, plan, context).costOf(list);
+  const cost = await userServer.costOf(list);
   const report = describeComparison(comparison, { ...subject, userServer: cost?.summary }, true);
   const text = reportText(report, context.rows);
   await context.rows.write(text);

@@ -164,7 +164,7 @@ export async function getInSession(
     ? await estimateBefore(plan, requireEtcd(source), context)
     : undefined;
   const storeRequest = { plan, context: atOnce(context), name: list.target.name, source };
-  const serverReceipt = new ServerReceipt({ source, list, plan, userServer }, context);
+  const serverReceipt = new ServerReceipt({ list, plan, userServer }, context);
   const engine = listEngine(session, plan.gates, context);
   const opened = await source.open(list, {
     signal: context.signal,
@@ -294,6 +294,9 @@ async function printList(listing: Listing, writer: RowWriter): Promise<PrintedLi
     return events.page(one, totals);
   };
 
+  const userServer = wantsServerCost(listing) ? listing.shared.userServer : undefined;
+  userServer?.askBeside(list);
+
   const read = await runList(list, { ...events, notice, rows, page }, { ...served, signal });
   const outcome = { ...read, isOnlyKey };
   skipped.end();
@@ -313,7 +316,7 @@ async function printList(listing: Listing, writer: RowWriter): Promise<PrintedLi
   if (closedByReader(signal)) return outcome;
 
   if (seen.others) note(context, 'unlike kubectl, this lists all namespaces: add -n NAME, or -A');
-  const printed = { ...outcome, serverCost: await serverCostOf(listing, pageEnds) };
+  const printed = { ...outcome, serverCost: await userServer?.costOf(list, pageEnds) };
   const isEmpty = outcome.rows === 0 && outcome.last !== undefined;
 
   // The other receipts have already begun, and stay in one piece.
@@ -325,15 +328,11 @@ async function printList(listing: Listing, writer: RowWriter): Promise<PrintedLi
   return printed;
 }
 
-async function serverCostOf(
-  { list, plan, context, shared }: Listing,
-  pageEnds: PageEnds,
-): Promise<UserServerCost | undefined> {
+function wantsServerCost({ plan, context, shared }: Listing): boolean {
   // A watch must start at once, and one object has no cost to speak of.
   const isList = plan.request.name === undefined || shared.isRanked === true;
   const hasReader = plan.receipt === 'text' || context.onServerCost !== undefined;
-  const isWanted = isList && hasReader && plan.watch === undefined;
-  return isWanted ? shared.userServer.costOf(list, pageEnds) : undefined;
+  return isList && hasReader && plan.watch === undefined;
 }
 
 function printServerCost({ serverCost }: PrintedList, { context }: Listing): void {

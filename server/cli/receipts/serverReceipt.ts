@@ -16,7 +16,7 @@ import type { CommandError } from '#engine/lists/totals';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { QueryCost } from '#protocol/costs/queryCosts';
 import type { OnServedPage, ServedPage, ServedTotal, WorkedOut } from '#protocol/costs/served';
-import type { OpenList, ServerCounters, Source } from '#engine/sources/source';
+import type { OpenList, ServerCounters } from '#engine/sources/source';
 import type { GetPlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { pageChart } from './pageChart';
@@ -26,7 +26,6 @@ import type { UserServer } from './userServer';
 const NO_PAGE = { resourceVersion: 0n, remainingItemCount: null, continueToken: '' } as const;
 
 interface Listed {
-  readonly source: Source;
   readonly list: PreparedList;
   readonly plan: GetPlan;
   readonly userServer: UserServer;
@@ -113,15 +112,11 @@ export class ServerReceipt {
 
   /** Who serves the list, and what it takes from etcd, or why that is unknown. */
   private async summarize(total: ServedTotal, workedOut: WorkedOut): Promise<EtcdCost> {
-    const { source, list, userServer } = this.listed;
+    const { list, userServer } = this.listed;
     const { whoServes } = await import('#explain/answer/whoServes');
-    const server = await source.serverVersion?.(this.context.signal);
-    const who = whoServes(list, server ?? {}, total, workedOut.etcd, {
-      why: workedOut.why,
-      given: userServer.given,
-      contextName: source.contextName,
-    });
-    const noVersion = server === undefined ? "The server's version could not be read." : '';
+    const facts = await userServer.facts();
+    const who = whoServes(list, facts, total, workedOut.etcd, { why: workedOut.why });
+    const noVersion = facts.isUnread ? "The server's version could not be read." : '';
     const summary = [noVersion, who.summary, whyNoPagesText(workedOut)].filter(Boolean).join(' ');
     return { ...who, summary, lists: [workedOut] };
   }

@@ -1,25 +1,31 @@
-/** Says what the user's API server does for the lists that a command runs on etcd or a snapshot. */
+/** Says what the user's API server does for the lists that a command runs. */
 import { findOwnFilter } from '#common/text/listFilters';
 import type { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
-import { readStoredServer } from '#engine/sources/describe/readStoredServer';
+import { askMembers, type AskedMembers } from '#engine/sources/describe/askMembers';
+import { readServer } from '#engine/sources/describe/readServer';
 import type { Source } from '#engine/sources/source';
 import type { Evidence } from '#explain/facts/evidence';
+import type { FactOrigin } from '#explain/facts/origin';
 import type { ServerFacts } from '#explain/facts/serverFacts';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { ConnectionPlan } from '../args/connection';
 import type { Context } from '../context';
 
 export type UserServerCost = Required<Pick<EtcdCost, 'summary' | 'cluster'>>;
 
+const VERSION_FLAG: FactOrigin = { kind: 'flag', name: '--kubernetes-version' };
+
 interface UserServerPlan {
   readonly connection: ConnectionPlan;
   readonly kubernetesVersion?: string | undefined;
 }
 
-/** Reads the stored version once, after the first list that needs it, so that no row waits. */
+/** Reads the server's version after the first list that needs it, so that no row waits. */
 export class UserServer {
-  private facts: Promise<ServerFacts | undefined> | undefined;
+  private members: AskedMembers | undefined;
+  private storedServer: Promise<ServerDescription> | undefined;
 
   constructor(
     private readonly source: Source,
@@ -27,34 +33,21 @@ export class UserServer {
     private readonly context: Context,
   ) {}
 
-  /** What the flags say about the server. It outweighs what the source shows. */
-  get given(): Evidence[] {
-    const version = this.plan.kubernetesVersion;
-    return [{ origin: { kind: 'flag', name: '--kubernetes-version' }, version }];
+  /** Asks etcd's members for their versions. Call it before a list, since `facts` waits for none of them. */
+  askBeside(list: PreparedList): void {
+    const { etcd, snapshot } = this.source;
+    if (etcd === undefined || snapshot !== undefined || !this.couldSend(list)) return;
+
+    this.members ??= askMembers(etcd.reader, this.context.signal);
   }
 
-  /** Undefined on a context, and for a list that no API server could send. */
-  async costOf(list: PreparedList, pageEnds?: PageEnds): Promise<UserServerCost | undefined> {
-    const isOurs = list.target.kind === 'values' || findOwnFilter(list.request) !== undefined;
-    const isDemo = this.context.invocation.demo !== undefined;
-    if (this.source.etcd === undefined || isOurs || isDemo) return undefined;
-
-    const facts = await (this.facts ??= this.gatherFacts());
-    if (facts === undefined) return undefined;
-
-    const { costOnEtcd } = await import('#explain/answer/costOnEtcd');
-    return costOnEtcd(list, facts, pageEnds);
-  }
-
-  /** Undefined for an etcd without Kubernetes, which needs none of Explain's code. */
-  private async gatherFacts(): Promise<ServerFacts | undefined> {
-    const { source, plan, context } = this;
-    const { importedManifest, root } = plan.connection;
-    const stored = (await readStoredServer(source, context.signal)) ?? {};
-    if (stored.hasNoApiServer && !importedManifest && !plan.kubernetesVersion) return undefined;
-
-    const evidence = [...this.given];
-    evidence.push({ ...stored, origin: { kind: source.snapshot ? 'snapshot' : 'etcd' } });
+  /** Joins the flags, an imported manifest and what the source shows. */
+  async facts(): Promise<ServerFacts> {
+    const { importedManifest, root } = this.plan.connection;
+    const evidence: Evidence[] = [
+      { origin: VERSION_FLAG, version: this.plan.kubernetesVersion },
+      { ...(await this.readServer()), origin: originOf(this.source) },
+    ];
     if (importedManifest) {
       const { describeManifest } = await import('#engine/sources/describe/describeManifest');
       const origin = { kind: 'manifest', name: importedManifest.file } as const;
@@ -64,4 +57,35 @@ export class UserServer {
     const { gatherFacts } = await import('#explain/facts/gatherFacts');
     return gatherFacts(evidence, root);
   }
+
+  /** Undefined on a context, and for a list that no API server could send. */
+  async costOf(list: PreparedList, pageEnds?: PageEnds): Promise<UserServerCost | undefined> {
+    if (this.source.etcd === undefined || !this.couldSend(list)) return undefined;
+
+    // An etcd without Kubernetes needs none of Explain's code.
+    const { connection, kubernetesVersion } = this.plan;
+    const { hasNoApiServer } = await this.readServer();
+    if (hasNoApiServer && !connection.importedManifest && !kubernetesVersion) return undefined;
+
+    const { costOnEtcd } = await import('#explain/answer/costOnEtcd');
+    return costOnEtcd(list, await this.facts(), pageEnds);
+  }
+
+  private couldSend(list: PreparedList): boolean {
+    const isOurs = list.target.kind === 'values' || findOwnFilter(list.request) !== undefined;
+    return !isOurs && this.context.invocation.demo === undefined;
+  }
+
+  private readServer(): Promise<ServerDescription> {
+    const { source, members } = this;
+    const read = () => readServer(source, { signal: this.context.signal, members });
+
+    // A context keeps its version itself, and tries again after a failure.
+    return source.etcd === undefined ? read() : (this.storedServer ??= read());
+  }
+}
+
+function originOf({ etcd, snapshot, contextName: name }: Source): FactOrigin {
+  if (etcd === undefined) return { kind: 'context', ...(name !== undefined && { name }) };
+  return { kind: snapshot ? 'snapshot' : 'etcd' };
 }

@@ -10,7 +10,9 @@ import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { Evidence } from '#explain/facts/evidence';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import type { FactOrigin } from '#explain/facts/origin';
-import type { MemberVersion } from '#engine/sources/describe/describeMembers';
+import { askMembers, type AskedMembers } from '#engine/sources/describe/askMembers';
+import { describeMembers } from '#engine/sources/describe/describeMembers';
+import { readServer } from '#engine/sources/describe/readServer';
 import type { Source } from '#engine/sources/source';
 import type { Fact, ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { newestGates, parseGates } from '../args/gates';
@@ -136,25 +138,28 @@ export class ClusterInputs {
         warn(this.context, METRICS_UNREAD + why);
       };
 
-      return [{ ...(await source.describeServer(signal, onNoMetrics)), origin }];
+      return [{ ...(await readServer(source, { signal, isThorough: true, onNoMetrics })), origin }];
     }
 
-    const { describeMembers } = await import('#engine/sources/describe/describeMembers');
-    const members = await this.readMemberVersions(source.etcd.reader);
+    const members = askMembers(source.etcd.reader, signal);
+    await this.awaitMembers(members);
     const rangeStream = await checkRangeStream(source.etcd.reader, source.root, signal);
-    const hasAnswered = members.some(({ version }) => version !== '');
+    const hasAnswered = members.versions().some(({ version }) => version !== '');
     if (hasAnswered && rangeStream.answer === undefined)
       this.warnUnknown('support for RangeStream is', rangeStream.because);
     if (!hasAnswered && rangeStream.answer !== undefined && this.options.readsObjects)
       this.warnUnknown('the versions of etcd and Kubernetes are', 'no member sent its status');
-    const stored = hasAnswered ? await this.readStoredServer(source) : {};
-    return [{ ...stored, ...describeMembers(members), rangeStream, origin }];
+    const stored = hasAnswered ? await this.readStoredServer(source, members) : undefined;
+    return [{ ...(stored ?? describeMembers(members.versions())), rangeStream, origin }];
   }
 
-  private async readStoredServer(source: Source): Promise<ServerDescription> {
+  private async readStoredServer(
+    source: Source,
+    members: AskedMembers,
+  ): Promise<ServerDescription | undefined> {
     const { signal } = this.context;
     try {
-      return await source.describeServer(signal);
+      return await readServer(source, { signal, members, isThorough: true });
     } catch (error) {
       signal.throwIfAborted();
       const { describeError } = await import('../errors/describeError');
@@ -162,7 +167,7 @@ export class ClusterInputs {
         "the API server's version and flags are",
         describeError(error, this.context).text,
       );
-      return {};
+      return undefined;
     }
   }
 
@@ -171,36 +176,25 @@ export class ClusterInputs {
     warn(this.context, `${subject} unknown${this.options.nameFile ? '' : `: ${why}`}`);
   }
 
-  private async readMemberVersions(etcd: EtcdReader): Promise<MemberVersion[]> {
-    const { signal } = this.context;
-    const members: MemberVersion[] = [];
-    const failures: unknown[] = [];
-    for (const endpoint of etcd.endpoints) {
-      try {
-        members.push({ endpoint, version: (await etcd.status(endpoint, { signal })).version });
-      } catch (error) {
-        signal.throwIfAborted();
-        members.push({ endpoint, version: '' });
-        failures.push(error);
-      }
-    }
-
-    const hasNone = failures.length === members.length;
+  /** Waits for every member, and reports those that fail. Here their versions are part of the answer. */
+  private async awaitMembers(members: AskedMembers): Promise<void> {
+    const failures = await members.failures;
+    this.context.signal.throwIfAborted();
+    const hasNone = failures.length === members.versions().length;
 
     // Reading objects fails with the same error.
-    if (hasNone && this.options.readsObjects) return members;
+    if (hasNone && this.options.readsObjects) return;
 
     const { describeError } = await import('../errors/describeError');
     for (const error of failures) warn(this.context, describeError(error, this.context).text);
 
     // An etcd that denies the request has answered.
-    if (!hasNone || failures.some(isDenied)) return members;
+    if (!hasNone || failures.some(isDenied)) return;
 
     const gap = 'etcd did not answer, so this is based on defaults';
     const { lateErrors } = this.context;
     if (this.options.needsEtcd && lateErrors) lateErrors.push(failure(gap));
     else warn(this.context, gap);
-    return members;
   }
 }
 

@@ -4,13 +4,11 @@ import { exactly } from '#common/text/estimatedFigure';
 import { counted } from '#common/text/numbers';
 import type { PreparedList } from '#engine/lists/prepare';
 import { activeFilters } from '#engine/lists/request';
-import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { EtcdPages, ServedTotal, WhyNoPages } from '#protocol/costs/served';
 import type { KnownObjects } from '#explain/cost/model';
 import { planRequest, type Plans } from '#explain/cost/plan';
-import type { Evidence } from '#explain/facts/evidence';
-import { gatherFacts } from '#explain/facts/gatherFacts';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { isVersionKnown } from '#explain/facts/versionCases';
 import { contradictionOf } from '#explain/ways/contradiction';
 import { explainRequestOf } from '#explain/ways/explainRequest';
@@ -32,9 +30,6 @@ interface Options {
   readonly why?: WhyNoPages | undefined;
   /** The summary leaves etcd's cost to a chart, and one page's scan to the chart's headline. */
   readonly hasChart?: boolean;
-  /** The user's flags or settings, which outweigh what the server says. */
-  readonly given?: readonly Evidence[];
-  readonly contextName?: string | undefined;
 }
 
 /**
@@ -43,13 +38,11 @@ interface Options {
  */
 export function whoServes(
   { request, target }: Pick<PreparedList, 'request' | 'target'>,
-  server: ServerDescription,
+  facts: ServerFacts,
   run: Run,
   pages?: EtcdPages,
-  { why, hasChart, given = [], contextName: name }: Options = {},
+  { why, hasChart }: Options = {},
 ): Omit<EtcdCost, 'lists'> {
-  const origin = { kind: 'context', ...(name !== undefined && { name }) } as const;
-  const facts = gatherFacts([...given, { ...server, origin }]);
   const asked = { ...withTarget(explainRequestOf(request), target), toEnd: run.requests > 1 };
   const elsewhere = whyNotStored(asked);
   if (elsewhere !== undefined) return { summary: elsewhere };

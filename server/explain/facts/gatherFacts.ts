@@ -44,6 +44,7 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
     ...(actualVersion !== undefined && { actualVersion }),
     ...(newerServer !== undefined && { newerServer }),
     ...versionHints(evidence, origin),
+    ...(evidence.some((each) => each.isUnread) && { isUnread: true }),
     ...(otherEtcds && { otherEtcds }),
     gates: gates.gates,
     ...(sizeBasedSeats(evidence) === false && { countsSeatsByObjects: true }),

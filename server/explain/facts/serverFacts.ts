@@ -21,6 +21,8 @@ export interface ServerFacts {
   readonly newestVersion?: string;
   /** If `version` is assumed: the oldest one that the cluster's Nodes allow. */
   readonly minVersion?: KubernetesVersion;
+  /** The read of the source's version failed, or was too slow to wait for. */
+  readonly isUnread?: true;
   /** The source is an etcd without Kubernetes, and no other input names a version. */
   readonly hasNoApiServer?: true;
   /** By `PLURAL.GROUP`, the address of the etcd that holds a resource, if it is not the main one. */

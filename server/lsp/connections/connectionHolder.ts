@@ -1,6 +1,6 @@
 /** The one connection that is used, its status, and the workspace's trust. */
 import { plainMessage } from '#engine/notices/failureText';
-import { readStoredServer } from '#engine/sources/describe/readStoredServer';
+import { readServer } from '#engine/sources/describe/readServer';
 import { cancelled, failureOf } from '../failures';
 import { FailureError, type Failure } from '#protocol/messages/errors';
 import type { ConnectionStatus } from '#protocol/connections/status';
@@ -186,10 +186,11 @@ export class ConnectionHolder {
 
     // A snapshot was described when it opened, and no API server uses the demo.
     if (source.etcd !== undefined && source.snapshot === undefined && id.kind !== 'demo') {
-      this.describing = readStoredServer(source, AbortSignal.any([signal, closed])).then(
+      // The connection's monitor asks the members, and keeps their versions current.
+      this.describing = readServer(source, { signal: AbortSignal.any([signal, closed]) }).then(
         (described) => {
           // After a failed read, what we knew is still the best answer.
-          if (described !== undefined) connection.serverDescription = described;
+          if (!described.isUnread) connection.serverDescription = described;
         },
         // Only a stop rejects, which is reported below.
         () => undefined,

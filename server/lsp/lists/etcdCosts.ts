@@ -5,7 +5,7 @@ import { addServed } from '#protocol/costs/addTotals';
 import { joinEtcdPages, type EtcdCost } from '#protocol/costs/etcdCost';
 import type { ListParams } from '#protocol/model';
 import type { ServedTotal, WorkedOut } from '#protocol/costs/served';
-import { connectionFacts, settingsEvidence } from '../connectionFacts';
+import { connectionFacts, servingFacts } from '../connectionFacts';
 import type { OpenConnection } from '../connections/openConnection';
 import type { Services } from '../services';
 import type { ServerSettings } from '../settings';
@@ -98,16 +98,8 @@ export class EtcdCosts {
     // The server's metrics may show that its cache is off. A ranking waits for them, but a chart does not.
     if (!hasChart) await connection.scrapedOrLate;
 
-    // The setting lets Explain speak of any version, but this server has run the list.
-    const settings = settingsEvidence(this.deps.settings.current);
-    const hidesVersion = connection.serverDescription.version === undefined;
-    const given = hidesVersion ? settings : settings.filter(({ version }) => version === undefined);
-    const who = whoServes(prepared, connection.serverDescription, total, etcd, {
-      why: lists[0]?.why,
-      hasChart,
-      given,
-      contextName: connection.name,
-    });
+    const facts = servingFacts(connection, this.deps.settings.current);
+    const who = whoServes(prepared, facts, total, etcd, { why: lists[0]?.why, hasChart });
     return { lists, ...who, isMetricsForbidden: connection.isMetricsForbidden };
   }
 

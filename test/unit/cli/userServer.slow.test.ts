@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
-import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import { describeManifest } from '#engine/sources/describe/describeManifest';
 import { kineMissing, startKine } from '#test/etcd/kineServer';
 import { startOldKine } from '#test/etcd/oldKine';
@@ -27,10 +27,25 @@ function node(kubeletVersion: string) {
   return { 'minions/a': { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' }, status } };
 }
 
-/** Starts an etcd with 100 Pods, of which the first 12 match, and returns a way to run commands on it. */
-async function etcdWith(others: Readonly<Record<string, object | string>>) {
-  const etcd = await startDemoEtcd();
+async function startMember(options: DemoEtcdOptions) {
+  const etcd = await startDemoEtcd(options);
   onTestFinished(() => etcd.stop());
+  return etcd;
+}
+
+/**
+ * Starts an etcd with 100 Pods, of which the first 12 match, and returns a way to run commands on it.
+ * `members` has its options, and then those of further endpoints.
+ */
+async function etcdWith(
+  others: Readonly<Record<string, object | string>>,
+  members: readonly DemoEtcdOptions[] = [],
+) {
+  const [first = {}, ...further] = members;
+  const etcd = await startMember(first);
+  const endpoints = [etcd, ...(await Promise.all(further.map(startMember)))].map(
+    ({ endpoint }) => endpoint,
+  );
   const put = (path: string, value: object | string) =>
     etcd.store.put(
       utf8(`/registry/${path}`),
@@ -44,7 +59,7 @@ async function etcdWith(others: Readonly<Record<string, object | string>>) {
   for (const [path, value] of Object.entries(others)) put(path, value);
 
   return async (line: string, input = ''): Promise<string> => {
-    const args = [...line.split(' '), `--endpoints=${etcd.endpoint}`];
+    const args = [...line.split(' '), `--endpoints=${endpoints.join(',')}`];
     const { code, stdout, stderr } = await runCommand(args, { input });
     expect(code, stderr).toBe(0);
     return (stdout + stderr).replaceAll(/\s+/g, ' ');
@@ -88,6 +103,36 @@ it.each([
   const text = await run(`get ${EDGE} --chunk-size=10`);
   expect(text).toContain(said);
   expect(text).not.toContain(notSaid);
+});
+
+it("takes a Node's version and the Pod's flags if the image has only a digest", async () => {
+  const digest = `kube-apiserver@sha256:${'0a'.repeat(32)}`;
+  const pod = JSON.stringify(
+    serverPod('a', 'TAG', '--etcd-servers-overrides=/events#https://e.test'),
+  );
+  const stored = JSON.parse(pod.replace('kube-apiserver:TAG', digest)) as Record<string, object>;
+  const run = await etcdWith({ ...stored, ...node('v1.33.2') });
+  expect(await run(`get ${EDGE}`)).toContain('1.33 or later');
+  expect(await run('get events -A')).toContain('another etcd, at https://e.test');
+});
+
+const OLD_MEMBER = { version: '3.5.12', rangeStream: false };
+const SILENT_MEMBER = { onCall: () => new Promise<void>(() => undefined) };
+
+it.each([
+  [`get ${EDGE}`, ''],
+  [`compare ${EDGE} --limit=10 --yes`, ''],
+  ['run -', `kubectl get ${EDGE}\n`],
+])('knows in `%s` that an old etcd serves the list itself', async (line, input) => {
+  const run = await etcdWith(serverPod('a', 'v1.33.6'), [OLD_MEMBER]);
+  expect(await run(line, input)).toContain('serves this list from etcd');
+});
+
+it('neither waits for a silent member, nor warns of it', async () => {
+  const run = await etcdWith(serverPod('a', 'v1.33.6'), [OLD_MEMBER, SILENT_MEMBER]);
+  const text = await run(`get ${EDGE} --command-timeout=1h`);
+  expect(text).toContain('serves this list from etcd');
+  expect(text).not.toMatch(/warning|127\.0\.0\.1/);
 });
 
 it('prefers the version that the user gave', async () => {

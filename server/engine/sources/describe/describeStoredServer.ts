@@ -33,21 +33,38 @@ export async function describeStoredServer(from: StorageRead): Promise<ServerDes
   try {
     const pods = await readBelow(from, 'pods/kube-system/kube-apiserver-', MAX_PODS);
     const servers = pods.flatMap((pod) => describePod(from, pod) ?? []);
-    if (servers.length > 0) return oldestServer(servers);
+    const server = oldestServer(servers);
+    if (behavesLike(server) !== '') return server;
+    if (pods.length === 0 && !(await hasNodePorts(from))) return { hasNoApiServer: true };
 
-    const ports = { key: keyOf(from, NODE_PORTS_KEY), keysOnly: true };
-    const { kvs } = await from.etcd.range(ports, callOptions(from));
-    if (kvs.length === 0 && pods.length === 0) return { hasNoApiServer: true };
+    // A Pod whose image has only a digest still shows the flags.
+    return { ...server, ...(await readNodeVersion(from)) };
+  } catch (error) {
+    return ignoreRefusal(from, error);
+  }
+}
 
+function ignoreRefusal({ signal }: StorageRead, error: unknown): ServerDescription {
+  signal.throwIfAborted();
+  if (isEtcdError(error) && !isTransient(error)) return {};
+
+  throw error;
+}
+
+async function hasNodePorts(from: StorageRead): Promise<boolean> {
+  const ports = { key: keyOf(from, NODE_PORTS_KEY), keysOnly: true };
+  const { kvs } = await from.etcd.range(ports, callOptions(from));
+  return kvs.length > 0;
+}
+
+async function readNodeVersion(from: StorageRead): Promise<ServerDescription> {
+  try {
     const [node] = await readBelow(from, 'minions/', 1n);
     const kubelet = textAt(node && decode(from, node), 'status', 'nodeInfo', 'kubeletVersion');
     const minVersion = /^v?(1\.\d\d)\b/.exec(kubelet)?.[1];
     return minVersion === undefined ? {} : { minVersion };
   } catch (error) {
-    from.signal.throwIfAborted();
-    if (isEtcdError(error) && !isTransient(error)) return {};
-
-    throw error;
+    return ignoreRefusal(from, error);
   }
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { findResource } from '#engine/kube/resources/resources';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
 import { builtInTarget } from '#engine/lists/targets/target';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { explain } from '#explain/answer/explain';
 import { etcdVerdict } from '#explain/answer/etcdVerdict';
 import { summarize } from '#explain/answer/summary';
@@ -19,7 +20,20 @@ const IF_KEPT = 'answers this list from its watch cache if the cache still has t
 const LATER =
   'Later pages come from the cache if it still has the revision, and otherwise from etcd';
 
-const summaryOf = (...args: Parameters<typeof whoServes>): string => whoServes(...args).summary;
+type Arguments = Parameters<typeof whoServes>;
+
+function onServer(
+  listed: Arguments[0],
+  server: ServerDescription,
+  run: Arguments[2],
+  work?: EtcdPages,
+  options?: Arguments[4],
+) {
+  const facts = gatherFacts([{ ...server, origin: { kind: 'context' } }]);
+  return whoServes(listed, facts, run, work, options);
+}
+
+const summaryOf = (...args: Parameters<typeof onServer>): string => onServer(...args).summary;
 
 function list(overrides: Partial<ListRequest> = {}) {
   const request = { ...plainRequest('pods', 'shop', 5n), labelSelector: 'app=web', ...overrides };
@@ -41,7 +55,7 @@ describe('whoServes', () => {
 
   it("returns the cache's scan, unless etcd serves the list or the scan is unknown", () => {
     const scan = (version: string, overrides: Partial<ListRequest> = {}, run = {}) =>
-      whoServes(list(overrides), { version }, { requests: 1, ...run }, WORK).scanned;
+      onServer(list(overrides), { version }, { requests: 1, ...run }, WORK).scanned;
     expect(scan('v1.34.3')).toBe(250);
     expect(scan('v1.38.0')).toBe(149);
     expect(scan('v1.34.3', {}, { counts: { watchCache: {}, otherLists: 2 } })).toBe(250);
@@ -49,12 +63,12 @@ describe('whoServes', () => {
     expect(scan('v1.34.3', { resource: 'events' })).toBeUndefined();
     expect(scan('v1.34.3', { fieldSelector: 'spec.nodeName=a' })).toBeUndefined();
     expect(scan('v1.34.3', {}, { requests: 2 })).toBeUndefined();
-    expect(whoServes(list(), {}, { requests: 1 }, WORK).scanned).toBeUndefined();
+    expect(onServer(list(), {}, { requests: 1 }, WORK).scanned).toBeUndefined();
   });
 
   it('predicts no keys from etcd if its counters stood still', () => {
     const run = { requests: 1, counts: { watchCache: {}, otherLists: 2 } };
-    const { cluster } = whoServes(list(), { version: 'v1.30.2' }, run, WORK);
+    const { cluster } = onServer(list(), { version: 'v1.30.2' }, run, WORK);
     expect(cluster?.cases).toEqual([{ versions: {}, work: { keys: 0 } }]);
   });
 
@@ -62,7 +76,7 @@ describe('whoServes', () => {
     const scan = (labelSelector: string, token: string) => {
       const run = { requests: 1, returned: 11, continue: token };
       const byNode = list({ fieldSelector: 'spec.nodeName=a', labelSelector, limit: 500n });
-      return whoServes(byNode, { version: 'v1.34.3' }, run, WORK).scanned;
+      return onServer(byNode, { version: 'v1.34.3' }, run, WORK).scanned;
     };
     expect(scan('', '')).toBe(11);
     expect(scan('', 'more')).toBeUndefined();
@@ -71,7 +85,7 @@ describe('whoServes', () => {
 
   it("leaves etcd's cost to a chart, and the scan to its headline", () => {
     expect(
-      whoServes(list(), { version: 'v1.34.3' }, { requests: 1 }, WORK, { hasChart: true }),
+      onServer(list(), { version: 'v1.34.3' }, { requests: 1 }, WORK, { hasChart: true }),
     ).toMatchObject({ summary: `Kubernetes 1.34 ${CACHE}.`, scanned: 250 });
   });
 
@@ -143,12 +157,7 @@ describe('whoServes', () => {
 
   it('says of Events what etcd does, and not what it would do', () => {
     const walk = (resource: string) =>
-      whoServes(
-        list({ resource }),
-        { version: 'v1.34.3' },
-        { requests: 3 },
-        { ...WORK, pages: [] },
-      );
+      onServer(list({ resource }), { version: 'v1.34.3' }, { requests: 3 }, { ...WORK, pages: [] });
     expect(walk('events')).toMatchObject({
       summary: `Kubernetes 1.34 serves this list from etcd by default. There, it evaluates 148 keys in all. ${MORE}`,
       isFromEtcd: true,

@@ -18,6 +18,8 @@ export interface ServerDescription {
   readonly newestVersion?: string | undefined;
   /** A kubelet's version, such as `1.33`. No API server is older than its kubelets. */
   readonly minVersion?: string | undefined;
+  /** The read of the version failed, or was too slow to wait for. */
+  readonly isUnread?: true;
   /** No API server has ever written to this etcd. */
   readonly hasNoApiServer?: true;
   /** By `PLURAL.GROUP`, the address of the etcd that holds a resource, if it is not the main one. */

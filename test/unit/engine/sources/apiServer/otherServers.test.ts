@@ -87,7 +87,7 @@ async function listed(api: Api, needsColumns = false) {
   const handlers = { rows: ignore, page: ignore, request: vi.fn(), notice: vi.fn() };
   await runList(list, handlers, { ...opened, ...options });
   const { etcd, why, message } = await opened.workOutPages!(options.signal);
-  const { summary, isFromEtcd } = whoServes(list, SERVER, { requests: 1 }, etcd);
+  const { summary, isFromEtcd } = whoServes(list, facts, { requests: 1 }, etcd);
   return { why, summary, isFromEtcd, message };
 }
 
