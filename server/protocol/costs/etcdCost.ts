@@ -1,6 +1,7 @@
 /** What a run costs the user's API server, and what a run through that server would take from etcd. */
 import * as v from 'valibot';
 import { flag, listOf, number, record, text, type TypeOf } from '../messages/schema';
+import { CostPlan } from './costPlan';
 import { WorkedOut, type EtcdPages } from './served';
 import { ClusterWork } from './serverWork';
 import { ownRequestsText, whyNoPagesText } from '../wording/workedOutText';
@@ -8,6 +9,8 @@ import { ownRequestsText, whyNoPagesText } from '../wording/workedOutText';
 export const EtcdCost = record({
   /** One for the first list of the run, and one for each that continued it. Empty for a run on etcd. */
   lists: listOf(WorkedOut, Infinity),
+  /** Absent in the runs that version 1.6.0 and earlier stored, and if an earlier page is lost. */
+  plan: v.exactOptional(CostPlan),
   /** Who serves the run; empty if that is unknown. */
   summary: text(),
   /** etcd serves the whole run, as it does for Events. */

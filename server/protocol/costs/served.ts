@@ -54,7 +54,7 @@ export const EtcdPages = record({
 });
 export type EtcdPages = TypeOf<typeof EtcdPages>;
 
-const WhyNoPages = oneOf([
+export const WHY_NO_PAGES = [
   'oneKey',
   // `resourceVersion=0`, except on Events.
   'anyRevision',
@@ -73,7 +73,8 @@ const WhyNoPages = oneOf([
   'timeout',
   'noCount',
   'impossibleCount',
-]);
+] as const;
+const WhyNoPages = oneOf(WHY_NO_PAGES);
 export type WhyNoPages = TypeOf<typeof WhyNoPages>;
 
 /** Has either `etcd` or `why`. */

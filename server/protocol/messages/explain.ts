@@ -1,5 +1,6 @@
 /** Explain, as the panel shows it: the decision as a chain of rules, and what the list would cost. */
 import * as v from 'valibot';
+import type { CostPlan } from '../costs/costPlan';
 import type { ListEstimate, ServingWay } from '../costs/estimate';
 import { ListQuery } from '../model';
 import { FileContext, RequestInLog } from '../queries/queryToExplain';
@@ -84,6 +85,8 @@ export interface CheaperRow extends WayFigures {
 
 /** What `etcd-list explain` prints by default. */
 export interface ListSummary {
+  /** The cost without a run. Absent for a request that is no list of an API server. */
+  readonly plan?: CostPlan;
   /** The bold answer: what the user's API server reads from etcd. */
   readonly heading: string;
   /** What each version does, if `answer` and the costs only assume one. */

@@ -26,6 +26,12 @@ export function whyNoPagesText({ why, message }: WorkedOut): string {
   return `etcd's pages are not worked out: ${WHY[why]}${detail}.`;
 }
 
+/** Says why a list's keys could not be counted. */
+export function whyUncountedText(why: keyof typeof WHY, message: string | undefined): string {
+  const detail = message === undefined ? '' : ` (${message.replace(/\.$/, '')})`;
+  return `The keys are not counted: ${WHY[why]}${detail}.`;
+}
+
 /** `2 one-row requests of our own (2.1 kB)`; empty if we sent none. */
 export function ownRequestsText({ ownRequests }: WorkedOut): string {
   if (ownRequests.length === 0) return '';

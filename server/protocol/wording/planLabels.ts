@@ -1,0 +1,255 @@
+/** The labels of a drawn cost plan. The panel and the terminal only place them. */
+import { duration } from '#common/text/time';
+import {
+  casesOf,
+  isKnown,
+  likelyOf,
+  servedByOf,
+  toFigure,
+  type Amount,
+  type CostPlan,
+  type EitherOrLane,
+  type KnownLane,
+  type Lane,
+  type UnknownLane,
+  type YourServer,
+} from '../costs/costPlan';
+import { amountOf, amountText, KEYS, nounFor, rowNoun, sizeOf, versionsText } from './planFigures';
+import { uncachedSentence, yourSentence } from './planSentences';
+
+/** What a server does, in three parts, so that the figure can be bold: `scans `, `3,035`, ` in cache`. */
+export interface WorkLabel {
+  readonly before: string;
+  readonly figure?: string;
+  readonly after?: string;
+}
+
+export interface LaneLabels {
+  readonly who: 'yours' | 'uncached';
+  /** The lane happened. */
+  readonly hasRun: boolean;
+  /** How to draw the arrow from etcd. `none` is a known 0. */
+  readonly arrow: 'none' | 'known' | 'eitherOr' | 'unknown';
+  /** The most keys that any case likely reads, for the arrow's thickness. */
+  readonly keyCount: number;
+  /** On the arrow: `12,700 keys`. */
+  readonly keys: string;
+  /** Below the arrow: `7 requests` and `34.8 MB`, or `by default`. */
+  readonly details: readonly string[];
+  /** The bounds of an estimate, for a hover. Empty for other lanes. */
+  readonly bounds: string;
+  /** `Your API server`, `This run` or `Without a cache`. */
+  readonly name: string;
+  /** Follows the name. Empty if there is none. */
+  readonly version: string;
+  readonly work: WorkLabel;
+  /** The lane depends on the version, so a front end may offer to set it in place of `work`. */
+  readonly needsVersion: boolean;
+  /** What this lane returns: `100 Pods`. The lanes differ only if the user's server ignores the limit. */
+  readonly rows: string;
+  /** Stands for the drawing, as for a screen reader. */
+  readonly sentence: string;
+}
+
+/** The plan's lanes, with the user's server first. */
+export function laneLabels(plan: CostPlan): LaneLabels[] {
+  const { yours, uncached } = plan;
+  const lanes: LaneLabels[] = [];
+  if (yours) lanes.push(yourLabels(plan, yours));
+  if (uncached) lanes.push(uncachedLabels(plan, uncached));
+  return lanes;
+}
+
+function yourLabels(plan: CostPlan, yours: YourServer): LaneLabels {
+  const { lane, version = '' } = yours;
+  return {
+    ...arrowLabels(plan, lane),
+    who: 'yours',
+    hasRun: plan.ran === 'yours',
+    details: yourDetails(plan, yours),
+    name: 'Your API server',
+    version,
+    work: yourWork(plan, yours),
+    needsVersion: lane.is === 'eitherOr' && lane.on === 'version',
+    rows: yourRows(plan, yours),
+    sentence: yourSentence(plan, yours),
+  };
+}
+
+function uncachedLabels(plan: CostPlan, lane: Lane): LaneLabels {
+  const hasRun = plan.ran === 'uncached';
+  return {
+    ...arrowLabels(plan, lane),
+    who: 'uncached',
+    hasRun,
+    details: isKnown(lane) ? transferDetails(lane) : [],
+    name: hasRun ? 'This run' : 'Without a cache',
+    version: '',
+    work: hasRun ? ownWork(plan, lane) : { before: 'worked out, not run' },
+    needsVersion: false,
+    rows: gotRows(plan),
+    sentence: uncachedSentence(plan, lane),
+  };
+}
+
+function arrowLabels(
+  plan: CostPlan,
+  lane: Lane,
+): Pick<LaneLabels, 'arrow' | 'keyCount' | 'keys' | 'bounds'> {
+  const keyCount = Math.max(0, ...casesOf(lane).map((each) => likelyOf(each, 'keys') ?? 0));
+  const labels = { keyCount, keys: keysLabel(plan, lane), bounds: boundsText(lane) };
+  if (!isKnown(lane)) return { ...labels, arrow: lane.is };
+  return { ...labels, arrow: toFigure(lane.work.keys).high === 0 ? 'none' : 'known' };
+}
+
+/** What etcd sends, in a few words: `12,700 keys`, `0 or ~3,900 keys` or `all Pods`. */
+export function keysLabel(plan: CostPlan, lane: Lane): string {
+  if (isKnown(lane)) return amountOf(lane.work.keys, KEYS);
+  if (lane.is === 'unknown') return unknownKeys(plan, lane);
+
+  const cases = casesOf(lane);
+  const known = cases.filter(isKnown).map(({ work }) => work.keys);
+  const sorted = known.toSorted((a, b) => toFigure(a).likely - toFigure(b).likely);
+  const open = cases.find((each) => each.is === 'unknown');
+  if (open === undefined) return `${alternatives(sorted)} keys`;
+
+  const [least] = sorted;
+  if (least === undefined) return unknownKeys(plan, open);
+  return `${amountText(least)} or ${open.reads ? unknownKeys(plan, open) : 'more keys'}`;
+}
+
+/** `0 or 12,700`. More than two values would not fit an arrow, so they become a range. */
+function alternatives(amounts: readonly Amount[]): string {
+  const texts = [...new Set(amounts.map(amountText))];
+  if (texts.length <= 2) return texts.join(' or ');
+
+  const figures = amounts.map(toFigure);
+  const low = Math.min(...figures.map((figure) => figure.low));
+  const high = Math.max(...figures.map((figure) => figure.high));
+  return amountText({ likely: high, low, high, doubt: 'wide' });
+}
+
+function unknownKeys(plan: CostPlan, { why, reads }: UnknownLane): string {
+  const { many } = rowNoun(plan);
+  if (why === 'pending') return '…';
+  if (why === 'refused' || why === 'otherServer') return 'not read';
+  if (reads === 'all') return `all ${many}`;
+  if (reads === 'onePage') return 'one page';
+  if (reads === 'untilFull') return `up to all ${many}`;
+  return reads === 'laterPages' ? 'later pages' : 'keys unknown';
+}
+
+function boundsText(lane: Lane): string {
+  const estimates = casesOf(lane).flatMap((each) => (each.is === 'about' ? each.work.keys : []));
+  const ranges = estimates.filter(({ low, high }) => low < high);
+  return ranges.map((keys) => amountOf({ ...keys, doubt: 'wide' }, KEYS)).join(', or ');
+}
+
+function transferDetails({ work: { requests, bytes, isStreamed, servedBy } }: KnownLane): string[] {
+  const details: string[] = [];
+  if (servedBy === 'cache') return details;
+
+  if (requests !== undefined)
+    details.push(amountOf(requests, nounFor(isStreamed ? 'stream' : 'request')));
+  if (bytes !== undefined) details.push(sizeOf(bytes));
+  return details;
+}
+
+const SETTINGS = { defaults: 'by default', flags: 'by its flags', counters: 'by its counters' };
+
+function yourDetails(plan: CostPlan, { lane, settings }: YourServer): string[] {
+  if (lane.is === 'unknown') return lane.servedBy ? [SETTINGS[settings]] : [];
+  if (lane.is === 'eitherOr') return [conditionLabel(plan, lane, SETTINGS[settings])];
+  if (lane.is === 'measured') return [...transferDetails(lane), 'measured'];
+
+  // A drawn 0 looks certain, so it says what it rests on.
+  if (lane.work.servedBy === 'cache') return [SETTINGS[settings]];
+
+  const [requests] = transferDetails(lane);
+  const basis = lane.is === 'exact' ? 'worked out' : 'estimated';
+  return requests === undefined ? [basis] : [requests, basis];
+}
+
+function conditionLabel({ got }: CostPlan, { on, cases }: EitherOrLane, settings: string): string {
+  if (on === 'keptRevision') return '0 if the revision is cached';
+
+  if (on === 'recentWrite') {
+    if (typeof got.pages !== 'number') return 'for later pages';
+    return got.pages === 2 ? 'for page 2' : `for pages 2 to ${amountText(got.pages)}`;
+  }
+
+  const lastWithKeys = cases.findLastIndex(({ lane }) => servedByOf(lane) !== 'cache');
+  const from = cases[lastWithKeys + 1]?.versions?.from;
+  return from === undefined ? 'depends on the version' : `0 ${versionsText({ from })}, ${settings}`;
+}
+
+const UNKNOWN_WORK: Readonly<Partial<Record<UnknownLane['why'], string>>> = {
+  unfinished: 'the list did not end',
+  otherEtcd: 'reads another etcd',
+  otherServer: 'does not store these',
+  refused: 'refuses this request',
+};
+
+function yourWork(plan: CostPlan, { lane, whyEtcd, settings }: YourServer): WorkLabel {
+  if (lane.is === 'eitherOr' && lane.on === 'version') return { before: 'its version is unknown' };
+
+  const unknownWork = lane.is === 'unknown' ? UNKNOWN_WORK[lane.why] : undefined;
+  if (unknownWork !== undefined) return { before: unknownWork };
+  if (whyEtcd === 'oldEtcd') return { before: 'etcd too old for its cache' };
+
+  if (whyEtcd === 'noCache') {
+    const cache = `no ${plan.kind?.many ?? 'watch'} cache`;
+    return { before: settings === 'defaults' ? `${cache} by default` : cache };
+  }
+
+  if (servedByOf(lane) === 'etcd') return { before: 'does not use its cache' };
+  if (lane.is === 'unknown' && lane.servedBy === undefined) return { before: '' };
+  if (plan.ran !== 'yours') return scanLabel('would scan', lane);
+  return scanLabel(lane.is === 'measured' ? 'scanned' : 'scans', lane);
+}
+
+function scanLabel(verb: string, lane: Lane): WorkLabel {
+  const cases = casesOf(lane);
+  const scans = cases.flatMap((each) => (isKnown(each) ? (each.work.scanned ?? []) : []));
+  if (scans.length < cases.length) return { before: `${verb} its cache` };
+
+  const figure = alternatives(scans);
+  return { before: `${verb} `, figure, after: figure.includes(' ') ? '' : ' in cache' };
+}
+
+function ownWork({ isDirect }: CostPlan, lane: Lane): WorkLabel {
+  const servedBy = servedByOf(lane);
+  if (servedBy === 'cache') return { ...scanLabel('scanned', lane), after: ' in our cache' };
+  if (servedBy === 'both') return { before: 'partly from our cache' };
+  return { before: isDirect ? '' : 'as a server without a cache' };
+}
+
+function yourRows(plan: CostPlan, { ignoresLimit, rows }: YourServer): string {
+  if (!ignoresLimit || plan.ran !== 'uncached') return gotRows(plan);
+  return rows === undefined ? 'all matches' : amountOf(rows, rowNoun(plan));
+}
+
+/** What arrives: `100 Pods`, or without counts `up to 100 Pods` or `all matches`. */
+export function gotRows(plan: CostPlan): string {
+  const { rows, limit } = plan.got;
+  if (rows !== undefined) return amountOf(rows, rowNoun(plan));
+  return limit === undefined ? 'all matches' : `up to ${amountOf(limit, rowNoun(plan))}`;
+}
+
+/** Below the rows: `3 pages`, `295.5 kB` and `186 ms`, or how far an unfinished run came. */
+export function gotDetails({ got, state, ran }: CostPlan): string[] {
+  if (state === 'running') return ['so far…'];
+  if (state !== 'done') return [state];
+
+  const { pages, bytes, form, ms } = got;
+  const details: string[] = [];
+  if (pages !== undefined && toFigure(pages).high > 1)
+    details.push(amountOf(pages, nounFor('page')));
+
+  // kubectl gets a table too, but no client of this list would get only metadata.
+  const measuredForm = form === 'metadata' ? ' of metadata' : '';
+  if (bytes !== undefined)
+    details.push(sizeOf(bytes) + (ran === 'neither' ? ' as JSON' : measuredForm));
+  if (ms !== undefined) details.push(duration(ms));
+  return details;
+}

@@ -1,0 +1,195 @@
+/** A cost plan in words: one sentence for each lane, and its note. */
+import {
+  isKnown,
+  servedByOf,
+  toFigure,
+  type CostPlan,
+  type EitherOrLane,
+  type KnownLane,
+  type Lane,
+  type UnknownLane,
+  type YourServer,
+} from '../costs/costPlan';
+import { amountOf, joinAlikeCases, KEYS, nounFor, rowNoun, versionsText } from './planFigures';
+import { whyUncountedText } from './workedOutText';
+
+interface Verbs {
+  readonly read: string;
+  readonly scan: string;
+}
+
+const DID: Verbs = { read: 'read', scan: 'scanned' };
+const DOES: Verbs = { read: 'reads', scan: 'scans' };
+const WOULD: Verbs = { read: 'would read', scan: 'scan' };
+
+/** One sentence for each lane, with the user's server first. */
+export function planSentences(plan: CostPlan): string[] {
+  const { yours, uncached } = plan;
+  const sentences: string[] = [];
+  if (yours) sentences.push(yourSentence(plan, yours));
+  if (uncached) sentences.push(uncachedSentence(plan, uncached));
+  return sentences;
+}
+
+const SETTINGS = { defaults: 'default settings', flags: 'its flags', counters: 'by its counters' };
+
+export function yourSentence(plan: CostPlan, yours: YourServer): string {
+  const { lane, version, settings } = yours;
+  const release = version === undefined ? 'unknown version' : `Kubernetes ${version}`;
+  const basis = lane.is === 'measured' ? 'measured' : SETTINGS[settings];
+  const subject = `Your API server (${release}, ${basis})`;
+  if (lane.is === 'unknown' && lane.servedBy === undefined) return unknownSentence(lane);
+
+  const ranVerbs = lane.is === 'measured' ? DID : DOES;
+  const verbs = plan.ran === 'yours' ? ranVerbs : WOULD;
+  if (lane.is === 'eitherOr') return `${subject}: ${casesText(plan, lane, verbs)}.`;
+  return `${subject} ${workText(plan, lane, verbs)}${whyEtcdText(plan, yours)}.`;
+}
+
+export function uncachedSentence(plan: CostPlan, lane: Lane): string {
+  if (lane.is === 'eitherOr') return `Without a watch cache: ${casesText(plan, lane, WOULD)}.`;
+  if (plan.ran !== 'uncached')
+    return `A server without a watch cache ${workText(plan, lane, WOULD)}.`;
+
+  const isLikeServer = servedByOf(lane) === 'etcd' && !plan.isDirect;
+  const subject = isLikeServer ? 'This run, as a server without a watch cache,' : 'This run';
+  const end = {
+    running: ' so far',
+    done: '',
+    stopped: ' until it was stopped',
+    failed: ' until it failed',
+  };
+  return `${subject} ${workText(plan, lane, DID)}${end[plan.state]}.`;
+}
+
+function unknownSentence({ why }: UnknownLane): string {
+  if (why === 'pending') return 'What your API server reads is not known yet.';
+  if (why === 'unfinished')
+    return 'What your API server reads is unknown, since the list did not end.';
+  if (why === 'refused') return 'Your API server refuses this request.';
+  if (why === 'otherEtcd') return 'Your API server reads this resource from another etcd.';
+  if (why === 'otherServer') return 'Your API server does not read this resource from etcd.';
+  return 'What your API server reads from etcd is unknown.';
+}
+
+/** Follows a subject: `reads no keys from etcd, and scans 3,035 Pods in its watch cache`. */
+function workText(plan: CostPlan, lane: KnownLane | UnknownLane, verbs: Verbs): string {
+  const { servedBy, scanned } = isKnown(lane) ? lane.work : { ...lane, scanned: undefined };
+  const reads = `${verbs.read} ${isKnown(lane) ? keysText(lane) : unknownKeysText(plan, lane)}`;
+  const objects = scanned === undefined ? '' : `${amountOf(scanned, rowNoun(plan))} in `;
+  const usesCache = servedBy === 'cache' || servedBy === 'both';
+  const text = usesCache ? `${reads}, and ${verbs.scan} ${objects}its watch cache` : reads;
+
+  // A screen reader would say "tilde".
+  return text.replaceAll('~', 'about ');
+}
+
+function keysText({ work: { keys, requests, isStreamed } }: KnownLane): string {
+  if (toFigure(keys).high === 0) return 'no keys from etcd';
+
+  const read = `${amountOf(keys, KEYS)} from etcd`;
+  if (requests === undefined) return read;
+  return `${read} in ${amountOf(requests, nounFor(isStreamed ? 'stream' : 'request'))}`;
+}
+
+function unknownKeysText(plan: CostPlan, { reads }: UnknownLane): string {
+  const { many } = rowNoun(plan);
+  if (reads === 'all') return `all ${many} from etcd`;
+  if (reads === 'onePage') return 'one page of keys from etcd';
+  if (reads === 'untilFull') return `${many} from etcd until the page is full`;
+  return reads === 'laterPages'
+    ? 'its later pages from etcd'
+    : 'an unknown number of keys from etcd';
+}
+
+function whyEtcdText(plan: CostPlan, { whyEtcd }: YourServer): string {
+  if (whyEtcd === 'oldEtcd')
+    return ', since etcd is too old for its watch cache to serve this list';
+  if (whyEtcd === undefined) return '';
+  return `, since it has no watch cache for ${plan.kind?.many ?? 'this resource'}`;
+}
+
+const recentWriteText = (plan: CostPlan): string =>
+  `if any ${plan.kind?.one ?? 'object of this resource'} changed in the last minutes`;
+
+const IF_KEPT = 'if its cache still has the revision';
+
+function casesText(plan: CostPlan, { on, cases }: EitherOrLane, verbs: Verbs): string {
+  const condition = on === 'recentWrite' ? recentWriteText(plan) : IF_KEPT;
+  const worded = cases.map(({ versions = {}, hasSnapshot, lane }) => {
+    const work = `it ${workText(plan, lane, verbs)}`;
+    if (hasSnapshot === undefined) return { versions, text: work };
+    return { versions, text: hasSnapshot ? `${condition}, ${work}` : `otherwise ${work}` };
+  });
+
+  const clauses = joinAlikeCases(worded).map(({ versions, text }, index, all) => {
+    const range = versionsText(versions);
+    const isNamed =
+      on !== 'version' || (index > 0 && range === versionsText(all[index - 1]?.versions ?? {}));
+    return isNamed ? text : `${range}, ${text}`;
+  });
+  return clauses.join('; ');
+}
+
+/** Comes before the plan, if its answer is for another version than the server's. Otherwise empty. */
+export function planLead({ yours }: CostPlan): string {
+  if (yours?.answersAs === undefined || yours.lane.is === 'measured') return '';
+  return nearestVersionText(yours.version ?? '', yours.answersAs);
+}
+
+export const nearestVersionText = (actual: string, nearest: string): string =>
+  `This answer is for Kubernetes ${nearest}, the nearest version to ${actual} that we know.`;
+
+export interface PlanNote {
+  readonly text: string;
+  /** The server's counters would settle it, so a front end may offer to read them. */
+  readonly offersCounters?: boolean;
+  /** The lane's sentence says the same, so the note is only for a drawing. */
+  readonly isInSentence?: boolean;
+}
+
+/** The one condition or reason that the labels have no room for. */
+export function planNote(plan: CostPlan): PlanNote | undefined {
+  const { yours, ran } = plan;
+  if (yours === undefined) return undefined;
+
+  const { lane, settings } = yours;
+  if (yours.ignoresLimit)
+    return { text: 'With resourceVersion=0, its watch cache ignores the limit.' };
+
+  if (lane.is === 'eitherOr' && lane.on !== 'version') {
+    const condition = lane.on === 'recentWrite' ? recentWriteText(plan) : IF_KEPT;
+    const text = `0 ${condition}${settings === 'defaults' ? ', by default' : ''}.`;
+    return { text, offersCounters: ran === 'yours', isInSentence: true };
+  }
+
+  const reason = lane.is === 'unknown' ? reasonText(lane) : '';
+  if (reason !== '') return { text: reason };
+  if (yours.mayBeAggregated)
+    return { text: 'That holds for a custom resource, not for an aggregated API.' };
+  if (yours.whyEtcd === 'oldEtcd')
+    return { text: 'Its watch cache serves such lists only with etcd 3.4.31, 3.5.13 or later.' };
+  return undefined;
+}
+
+function reasonText({ why, message }: UnknownLane): string {
+  switch (why) {
+    case 'pending':
+    case 'unfinished':
+    case 'refused':
+    case 'notCounted':
+    case 'mixed':
+      return '';
+    case 'notKept':
+      return 'To work out its keys, run the list again.';
+    case 'otherEtcd':
+      return otherEtcdText(message);
+    case 'otherServer':
+      return message ?? '';
+    default:
+      return whyUncountedText(why, message);
+  }
+}
+
+export const otherEtcdText = (address: string | undefined): string =>
+  `The API server keeps this resource in another etcd${address ? `, at ${address}` : ''} (--etcd-servers-overrides), so the main etcd does not show its objects.`;
