@@ -45,7 +45,7 @@ function summarizeStall(lines: readonly string[]): string | undefined {
 
 /** A klog line's time, good only for differences: klog writes no year, and a copied line may have lost its prefix. */
 const klogTime = (line = ''): number =>
-  lineTime(/\b[IWEF]\d{4} [\d:.]+/.exec(line)?.[0] ?? '', Date.UTC(2001, 11, 31)) ?? NaN;
+  lineTime(/\b[IWEF]\d{4} [\d:.]+/.exec(line)?.[0] ?? '', Date.UTC(2001, 11, 31))?.at ?? NaN;
 
 function summarizeTimeoutFlag(text: string): string | undefined {
   // kubectl takes a number without a unit as seconds.

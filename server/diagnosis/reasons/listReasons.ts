@@ -68,7 +68,7 @@ export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'invalid-list-options',
     fault: 'client',
-    line: /unable to parse requirement: |invalid field selector: |invalid selector: '.{0,300}?can't understand|found '[^']{0,99}',? expected: (?:identifier|[!'])|fieldSelector metadata\.name doesn't match|invalid resource version: |unknown ResourceVersionMatch value|(?:resourceVersionMatch|sendInitialEvents): (?:Forbidden|Unsupported value)|invalid timeout specified in the request URL|(?:invalid|empty) key: "[./"]|\(BadRequest\): strconv\.Parse|lacks resource prefix: |invalid name: \[may not /,
+    line: /unable to parse requirement: |invalid field selector: |invalid selector: '.{0,300}?can't understand|found '[^']{0,99}',? expected: (?:identifier|[!'])|fieldSelector metadata\.name doesn't match|invalid resource version: |unknown ResourceVersionMatch value|(?:resourceVersionMatch|sendInitialEvents): (?:Forbidden|Unsupported value)|invalid timeout specified in the request URL|invalid key: "[./"]|\(BadRequest\): strconv\.Parse|lacks resource prefix: |invalid name: \[may not /,
     // Python's installers cannot parse a requirement either, and name it.
     quote:
       /unable to parse requirement\W*$|invalid (?:field|label) selector|invalid resource ?version/i,
@@ -148,7 +148,7 @@ export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'unexpected-state',
     fault: 'unknown',
-    line: /no results were found, but etcd indicated|etcd returned (?:revision \d+ for a list|keys from before)|rangeStream for .{1,300}? completed without a revision|illegal resource version from storage|the current resource version must be greater than 0|This request caused apiserver to panic/,
+    line: /no results were found, but etcd indicated|etcd returned (?:revision \d+ for a list|keys from before)|rangeStream for .{1,300}? completed without a revision|illegal resource version from storage|the current resource version must be greater than 0|This request caused apiserver to panic|empty key: "\/?"/,
     title: () => 'the server fails on something that should never happen',
     meaning: 'This is a bug in the API server, in etcd, or in a proxy or a substitute for etcd.',
     advice: "Try again. If it repeats, read the API server's log, and report it with the versions.",

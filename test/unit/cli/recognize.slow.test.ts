@@ -271,3 +271,32 @@ describe('an archive', () => {
       expect(await asSnapshot(path)).toContain('has a log: run etcd-list audit');
   });
 });
+
+describe('a log that quotes an object', () => {
+  const yaml = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n';
+  const start = 'I0312 07:59:00.000000 1 setup.go:10] configuration:\n';
+
+  it.each([
+    ['klog', `${start}${yaml}E0312 08:00:00.000000 1 a.go:1] ${FULL}\n`],
+    ['journal', `Mar 12 07:59:00 a setup[1]: using\n${yaml}Mar 12 08:00:00 a setup[1]: ${FULL}\n`],
+    ['one line', `2025-03-12T08:00:00Z ERROR {"apiVersion":"v1","kind":"Pod"}: ${FULL}\n`],
+  ])('is no manifest: %s', async (_, log) => {
+    const { stdout, stderr } = await explain(log);
+    expect(stdout).toContain('etcd is full');
+    expect(stderr).not.toContain('manifest');
+  });
+
+  it.each([
+    ['after one warning of kubectl', `${start}${yaml}`],
+    ['that holds a log', `${yaml}data:\n  log: |\n    ${start}    ${start}`],
+  ])('differs from a manifest %s', async (_, manifest) => {
+    expect((await explain(manifest)).stderr).toContain('the input has a manifest');
+  });
+});
+
+it("blames no client for the server's own empty key", async () => {
+  const { stdout } = await explain(
+    'I0312 08:00:00.000000 1 stats.go:136] "Error getting keys" err="empty key: \\"\\""\n',
+  );
+  expect(stdout).toContain('This is a bug in the API server');
+});

@@ -3,7 +3,7 @@ import { asCause, reasonOfLine } from '#diagnosis/reasons/findReason';
 import { MAX_RESULT_ROWS } from '../query/columns';
 import { addToResult } from './countedResult';
 import { ExportCheck } from './exportCheck';
-import { lineTime } from './forms/logLines';
+import { lineTime, type LineTime } from './forms/logLines';
 import type { TotalsRow } from './forms/totalsRow';
 import type { LoggedRequest, LoggedLine } from './loggedRequest';
 import {
@@ -47,7 +47,7 @@ export class FileTally {
   /** 0 if each row without an audit ID has come twice. */
   private unpaired = 0;
   private statedLines = 0;
-  private lastLineAt: number | undefined;
+  private lastLineTime: LineTime | undefined;
   readonly exportCheck = new ExportCheck();
   private readonly cleaner = new RequestCleaner();
   private counted: CountedResult | undefined;
@@ -128,13 +128,14 @@ export class FileTally {
   }
 
   /** Takes a line that is no request. Some have no time of their own, but a text without any is no log. */
-  readLine(text: string, time?: number): void {
-    const at = time ?? lineTime(text.slice(0, MAX_HEADER_LENGTH), this.now) ?? this.lastLineAt;
-    this.lastLineAt = at;
-    if (at === undefined) return;
+  readLine(text: string, at?: number): void {
+    const own = at === undefined ? lineTime(text.slice(0, MAX_HEADER_LENGTH), this.now) : { at };
+    const time = own ?? this.lastLineTime;
+    this.lastLineTime = time;
+    if (time === undefined) return;
 
     const stated = asCause(reasonOfLine(text));
-    this.listener.onLine?.({ stated, at });
+    this.listener.onLine?.({ stated, ...time });
     if (stated === undefined) return;
 
     this.marks++;

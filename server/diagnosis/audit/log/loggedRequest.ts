@@ -60,6 +60,8 @@ export const NAME_SEPARATOR = '","';
 export interface LoggedLine {
   readonly stated: StatedReason | undefined;
   readonly at: number;
+  /** As in `LoggedRequest`. */
+  readonly lacksYear?: true;
 }
 
 /**
@@ -106,6 +108,8 @@ export interface LoggedRequest {
   /** The message of any error. `RequestCleaner` masks or removes it. */
   readonly statusMessage?: string | undefined;
   readonly latencies?: Latencies | undefined;
+  /** The year of its times is a guess, until `SharedYear` has passed it on. */
+  readonly lacksYear?: true | undefined;
   /** It is from a log that has only slow requests. */
   readonly slowLog?: 'trace' | 'etcd' | undefined;
   /** What such a log says of the answer. A trace has the objects, and 0 bytes. */

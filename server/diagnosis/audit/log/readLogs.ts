@@ -9,12 +9,13 @@ import { Turns } from '#common/time/turns';
 import { GzipError, isGzip, unpackGzip, withLaterGzip } from '#common/archives/unpackGzip';
 import { UnpackLimit, UnpackLimitError } from '#common/archives/unpackLimit';
 import { isZip, zipEntries, ZipError } from '#common/archives/zipEntries';
-import { FileTally, type LogListener } from './fileTally';
+import { FileTally } from './fileTally';
 import { MAX_ARCHIVE_DEPTH, MAX_HELD_ZIP_BYTES } from './limits';
 import { listLogFiles, STDIN_PATH, whyNotOpened, type LogFile } from './logFiles';
 import { UnreadableLog, type FileName, type LogReport, type SkipKind } from './logReport';
 import { readLogText } from './readText';
 import { ReportBuilder } from './reportBuilder';
+import { SharedYear, type FileListener } from './sharedYear';
 
 export interface LogProgress {
   /** Bytes as they are on disk. */
@@ -24,13 +25,11 @@ export interface LogProgress {
   readonly path: string;
 }
 
-export interface ReadLogs extends LogListener {
+export interface ReadLogs extends FileListener {
   /** Called up to a hundred times a second. */
   readonly onProgress?: (progress: LogProgress) => void;
   /** Reading waits for it, so that a slow consumer of the requests needs no more memory. */
   readonly afterPiece?: () => Promise<void>;
-  /** Called before the requests of each file. */
-  readonly onFile?: (name: FileName) => void;
   readonly signal: AbortSignal;
   readonly clock: Clock;
   /** Opens what the path `-` reads, for each pass. */
@@ -46,6 +45,7 @@ export async function readLogs(paths: readonly string[], how: ReadLogs): Promise
   const files = await listLogFiles(paths, how.signal);
   const reader = new LogReader(files, how);
   for (const file of files) await reader.readFile(file);
+  reader.listener.flush();
   return reader.report.build();
 }
 
@@ -55,6 +55,7 @@ const HEAD_BYTES = 512;
 
 class LogReader {
   readonly report = new ReportBuilder();
+  readonly listener: SharedYear;
   private readonly turns: Turns;
   private readonly total: number | undefined;
   private done = 0;
@@ -65,6 +66,7 @@ class LogReader {
     files: readonly LogFile[],
     private readonly how: ReadLogs,
   ) {
+    this.listener = new SharedYear(how, how.clock.now());
     this.turns = new Turns(how.clock);
     const total = files.reduce((sum, { size }) => sum + (size ?? NaN), 0);
     this.total = Number.isNaN(total) ? undefined : total;
@@ -129,8 +131,8 @@ class LogReader {
   }
 
   private async readPlain(pieces: Pieces, name: FileName): Promise<void> {
-    this.how.onFile?.(name);
-    const tally = new FileTally(this.how, this.how.clock.now());
+    this.listener.onFile(name);
+    const tally = new FileTally(this.listener, this.how.clock.now());
     try {
       await readLogText(this.inTurns(pieces, name.path), tally);
     } finally {

@@ -1,5 +1,5 @@
 /** Reads the lines that kube-apiserver logs with `-v=3`, as text or JSON, and the legacy audit format. */
-import type { LoggedRequest } from '../loggedRequest';
+import type { LoggedLine, LoggedRequest } from '../loggedRequest';
 import { stageOf } from './auditEvent';
 import { numberOf, textOf, unescapeText, type Fields } from './fields';
 import { objectRefOfPath, requestOfUri } from './pathRef';
@@ -20,7 +20,10 @@ export function fromServerLine(line: string, now: number): LoggedRequest | undef
 
   // Without it, the line is cut off before the caller.
   if (pairs.userAgent === undefined) return undefined;
-  return fromServerFields(pairs, lineTime(line.slice(0, start), now));
+
+  const time = lineTime(line.slice(0, start), now);
+  const request = fromServerFields(pairs, time?.at);
+  return request && time?.lacksYear ? { ...request, lacksYear: true } : request;
 }
 
 export const fromServerJson = (entry: Fields): LoggedRequest | undefined =>
@@ -54,27 +57,35 @@ export function fromServerFields(
 }
 
 /** A server in another time zone may be ahead by up to this. */
-const DAY = 86_400_000;
+export const MAX_AHEAD_MS = 86_400_000;
 
 /** As etcd 3.4 starts a line, without a zone. */
 const LEADING_TIME = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+(?= [A-Z] \|)/;
 
+/** The time in a line of quoted YAML, such as `creationTimestamp: …`, is not when the line was logged. */
+const QUOTED_TIME = /^\s+(?:- )?"?\w*(?:[tT]ime|Timestamp|At)"?: /;
+
+export type LineTime = Pick<LoggedLine, 'at' | 'lacksYear'>;
+
 /** Reads a log line's time. Prefers one that a container runtime put first, since klog writes no year and no zone. */
-export function lineTime(header: string, now: number): number | undefined {
+export function lineTime(header: string, now: number): LineTime | undefined {
+  if (QUOTED_TIME.test(header)) return undefined;
+
   const klog = /[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(header);
 
   // A later time is a part of the message.
   const start = header.slice(0, klog?.index);
   const full = parseTime((LEADING_TIME.exec(start) ?? start.match(FULL_TIME))?.[0]);
-  if (full !== undefined) return full;
+  if (full !== undefined) return { at: full };
 
   const [, month = '', day = '', clock = ''] = klog ?? [];
 
   // Take the latest year that does not put the line in the future.
-  const year = new Date(now + DAY).getUTCFullYear();
-  return [year, year - 1]
+  const year = new Date(now + MAX_AHEAD_MS).getUTCFullYear();
+  const at = [year, year - 1]
     .map((each) => parseTime(`${each}-${month}-${day} ${clock}`))
-    .find((each) => each !== undefined && each <= now + DAY);
+    .find((each) => each !== undefined && each <= now + MAX_AHEAD_MS);
+  return at === undefined ? undefined : { at, lacksYear: true };
 }
 
 /**
