@@ -149,7 +149,7 @@ const Plan = record({
 export type CostPlan = TypeOf<typeof Plan>;
 
 /** Hides the schema's parts from TypeScript, which gives up on a message that nests them any deeper. */
-export const CostPlan: v.GenericSchema<CostPlan> = Plan;
+export const CostPlan: v.GenericSchema<unknown, CostPlan> = Plan;
 
 export const toFigure = (amount: Amount): Figure =>
   typeof amount === 'number' ? exactly(amount) : amount;
