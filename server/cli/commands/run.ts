@@ -6,7 +6,7 @@ import { DIAGNOSTICS } from '#selectors/language/rules';
 import { withoutIgnored } from '#selectors/language/ignoreComments';
 import type { QueryDocument } from '#selectors/language/query/model';
 import type { RunPlan } from '../args/run';
-import { printHeldNotes, warn, type Context } from '../context';
+import { note, printHeldNotes, warn, type Context } from '../context';
 import { ExitCode, usageError } from '../exit';
 import { interruptible } from '../terminal/interruptible';
 import { readQueryFile, shownName } from '../files/readText';
@@ -15,6 +15,8 @@ import { ignoredContextFlags, readContextNamespace, sourceName } from '../run/qu
 import { QueryRun } from '../run/queryRun';
 import { lintText } from '../lint/text';
 import { diagnosticCount } from '../lint/report';
+import { QUERY_FILE } from '../recognize/pastedText';
+import { commandLine } from '../terminal/shell';
 import { withSession } from '../sources/session';
 
 export async function runQueries(plan: RunPlan, context: Context): Promise<ExitCode> {
@@ -81,6 +83,7 @@ function checkQueries(
   // The report leaves out hints.
   const idle = diagnostics.filter(({ code }) => code === 'idle-flag');
   for (const each of new Set(idle.map(({ message }) => message))) warn(context, each);
+  if (diagnostics.some(({ reason }) => reason === 'variable')) pointToExplain(plan.file, context);
   const file = shownName(plan.file);
   const canGoOn = document.isComplete() && runnable.length > 0;
   if (errors > 0 && canGoOn && plan.keepGoing) return { queries, hasErrors: true };
@@ -93,4 +96,14 @@ function checkQueries(
   if (!isChecked) throw usageError(`${file} could not be checked completely: no query was run`);
   if (queries.length === 0) throw usageError(`${file} has no queries`);
   return { queries, hasErrors: false };
+}
+
+/** By its name, `explain` would read a query file as `run` does. From standard input, it reads it as a script. */
+function pointToExplain(file: string, context: Context): void {
+  const isPiped = file === '-' || QUERY_FILE.test(file);
+  const command = commandLine(['explain', isPiped ? '-' : file], context.invocation);
+  note(
+    context,
+    `to price lists with variables, ${isPiped ? 'pipe the file to' : 'run'} ${command}`,
+  );
 }

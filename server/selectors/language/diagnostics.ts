@@ -86,6 +86,8 @@ export type ErrorReason =
   | 'notStored'
   /** etcd only counts keys. */
   | 'countOnly'
+  /** A shell would put another text in its place. */
+  | 'variable'
   | 'ignoredFlag'
   /** An ignored flag that only the user who runs the query may give. */
   | 'callerOnly';

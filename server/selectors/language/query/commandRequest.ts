@@ -14,7 +14,13 @@ import {
 } from '../shell/flags';
 import { RUNS_FIRST_LIST } from '../shell/kubectlFlags';
 import { pastedTextDiagnostics } from '../shell/pastedText';
-import { type ShellCommand, type ShellProblemKind, splitShell } from '#common/shell/splitCommand';
+import { parseScript } from '../shell/script';
+import {
+  type ShellCommand,
+  type ShellProblem,
+  type ShellProblemKind,
+  splitShell,
+} from '#common/shell/splitCommand';
 import { wordEncodingOf, wordPart, type ShellWord } from '#common/shell/words';
 import { encodeText } from '#common/sourceText/encodeText';
 import { isBlank } from '#common/sourceText/lines';
@@ -28,6 +34,10 @@ import { contains } from '#common/sourceText/span';
 
 export interface ParsedCommand extends Pick<ParsedFlags, 'operands'> {
   readonly shell: ShellCommand;
+  /** What keeps the command's own words from running. Nothing behind a pipe or in a file's name does. */
+  readonly problems: readonly ShellProblem[];
+  /** False if an operator or a typographic character makes a shell split the command wrongly. */
+  readonly splitsCleanly: boolean;
   readonly flags: readonly ShellFlag[];
   readonly uses: FlagUses;
   /** The caller adds its own diagnostics to this list. */
@@ -51,16 +61,23 @@ export function parseCommand(
   const { shell, diagnostics: split } = joinReferences(text, splitShell(text, start, limit));
   const { words, comment } = shell;
   const end = commandEnd(text, shell);
-  const own = end === undefined ? words : wordsBefore(words, operatorStart(text, end));
-  const { uses: all, operands, diagnostics } = parseFlags(own.slice(1), flags);
+  const own = end === undefined ? shell : ownPart(text, shell, end.start);
+  const { uses: all, operands, diagnostics } = parseFlags(own.words.slice(1), flags);
   const uses = new FlagUses(all, program);
+  const pasted = pastedTextDiagnostics(text, own.words);
+  const hasStrayOperator = own.problems.some(({ kind }) => kind === 'operator');
+  const hasSecondCommand = end !== undefined && !takesOutput(text, end.start);
   return {
     shell,
+    problems: own.problems,
+    splitsCleanly: !hasStrayOperator && !hasSecondCommand && pasted.length === 0,
     flags,
     uses,
     operands,
     diagnostics: [
-      ...shellDiagnostics(text, shell),
+      ...own.problems.map((problem) => problemDiagnostic(text, problem, words)),
+      ...(end === undefined ? [] : [textAfterCommand(text, end, words, own.words)]),
+      ...pasted,
       ...split,
       ...diagnostics,
       ...uses.diagnostics,
@@ -73,10 +90,40 @@ export function parseCommand(
   };
 }
 
-/** The offset of the first operator that ends the command. */
-function commandEnd(text: string, { problems }: ShellCommand): number | undefined {
+/** The first operator, if it is meant to end the command or to redirect it. */
+function commandEnd(text: string, { problems }: ShellCommand): Span | undefined {
   const operators = problems.filter(({ kind }) => kind === 'operator');
-  return operators.find(({ span }) => endsCommand(text, span.start))?.span.start;
+  return operators.find(({ span }) => endsCommand(text, span.start))?.span;
+}
+
+/** The words that a shell gives the program, and their problems. `operator` is the offset of the first one. */
+function ownPart(
+  text: string,
+  shell: ShellCommand,
+  operator: number,
+): Pick<ShellCommand, 'words' | 'problems'> {
+  const isRedirection = text.charAt(operator) === '>';
+  const behind = isRedirection ? wordsBehindRedirection(text, shell, operator) : [];
+  return {
+    words: [
+      ...wordsBefore(shell.words, operatorStart(text, operator)),
+      ...behind.flatMap(({ words }) => words),
+    ],
+    problems: [
+      ...shell.problems.filter(({ span }) => span.start < operator),
+      ...behind.flatMap(({ problems }) => problems).slice(0, 1),
+    ],
+  };
+}
+
+/** Finds the words that still belong to the command, as `-A` in `2>/dev/null -A`, and splits each by itself. */
+function wordsBehindRedirection(text: string, shell: ShellCommand, at: number): ShellCommand[] {
+  const start = shell.words[0]?.span.start;
+  const { commands } = parseScript(text.slice(0, shell.end), start);
+  const whole = commands.find(([first]) => first?.span.start === start) ?? [];
+  return whole
+    .filter(({ span }) => span.start > at)
+    .map(({ span }) => splitShell(text, span.start, span.end));
 }
 
 /** The words before an offset. The last may be cut in the middle, as in `app=web|wc`. */
@@ -112,26 +159,18 @@ const PROBLEMS: Readonly<Record<ShellProblemKind, (text: string) => string>> = {
 const VARIABLE = /^\$(?:[A-Za-z_]\w*|[\d@*]|\{\w+\})/;
 const MAX_VARIABLE_LENGTH = 100;
 
-function shellDiagnostics(text: string, shell: ShellCommand): Diagnostic[] {
-  const { problems, words } = shell;
-  const end = commandEnd(text, shell) ?? Infinity;
-  const reported = problems.flatMap(({ kind, span }) => {
-    if (span.start > end) return [];
+function problemDiagnostic(
+  text: string,
+  { kind, span }: ShellProblem,
+  words: readonly ShellWord[],
+): Diagnostic {
+  const message = PROBLEMS[kind](text.charAt(span.start));
+  if (kind === 'operator') return diagnostic('query', message, span, quotingFix(text, span, words));
+  if (kind === 'unclosed') return diagnostic('query', message, span);
 
-    const shown = text.slice(span.start, span.start + 1);
-    const isOperator = kind === 'operator';
-    if (isOperator && endsCommand(text, span.start)) return textAfterCommand(text, span, words);
-
-    const fixes = isOperator ? quotingFix(text, span, words) : [];
-    const variable = VARIABLE.exec(text.slice(span.start, span.start + MAX_VARIABLE_LENGTH))?.[0];
-    const message =
-      kind === 'expansion' && variable
-        ? `Replace ${variable} with its value: a query file has no variables.`
-        : PROBLEMS[kind](shown);
-    return diagnostic('query', message, span, fixes);
-  });
-  const own = words.filter(({ span }) => span.start < end);
-  return [...reported, ...pastedTextDiagnostics(text, own)];
+  const variable = VARIABLE.exec(text.slice(span.start, span.start + MAX_VARIABLE_LENGTH))?.[0];
+  const named = variable && `Replace ${variable} with its value: a query file has no variables.`;
+  return withReason('variable', diagnostic('query', named ?? message, span));
 }
 
 /** Whether a shell operator is meant to end the command, and is not part of an unquoted selector such as `a>1`. */
@@ -158,7 +197,16 @@ function takesOutput(text: string, at: number): boolean {
 }
 
 /** The diagnostic for a pipe, a redirection or another command after the request. */
-function textAfterCommand(text: string, span: Span, words: readonly ShellWord[]): Diagnostic {
+function textAfterCommand(
+  text: string,
+  span: Span,
+  words: readonly ShellWord[],
+  own: readonly ShellWord[],
+): Diagnostic {
+  // Removing the rest would remove a part of the request.
+  if (own.some((word) => word.span.start > span.start))
+    return diagnostic('no-effect', 'A redirection has no effect in a query.', span);
+
   const shown = text.slice(span.start, span.start + 1);
   const message = `Only the command before ${shown} is run: remove the rest.`;
 
@@ -167,15 +215,6 @@ function textAfterCommand(text: string, span: Span, words: readonly ShellWord[])
   const end = words.at(-1)?.span.end ?? span.end;
   const rest = { start: operatorStart(text, span.start), end };
   return diagnostic(code, message, span, [spanFix('Remove', rest, '')]);
-}
-
-/** False if an operator or a typographic character makes a shell split the command wrongly. */
-export function splitsCleanly(text: string, { problems, words }: ShellCommand): boolean {
-  const isEnded = problems.some(
-    ({ kind, span }) =>
-      kind === 'operator' && !(endsCommand(text, span.start) && takesOutput(text, span.start)),
-  );
-  return !isEnded && pastedTextDiagnostics(text, words).length === 0;
 }
 
 /** Quotes the words around the operator, between two flags. */
@@ -196,8 +235,8 @@ function quotingFix(text: string, { start }: Span, words: readonly ShellWord[]):
   return [spanFix('Add quotes', span, put)];
 }
 
-/** Drops filters that a shell would expand or cut off, because their real text is unknown. */
-export function withoutUncertain(options: QueryOptions, { problems }: ShellCommand): QueryOptions {
+/** Drops filters that a shell would expand or cut off, because their real text is unknown. Such a query has an error. */
+export function withoutUncertain(options: QueryOptions, { problems }: ParsedCommand): QueryOptions {
   const known = new Map(options);
   for (const { name } of FILTERS) {
     const end = documentSpan(options.get(name)?.text ?? NO_TEXT).end;

@@ -15,7 +15,6 @@ import {
   parseCommand,
   type FlagUses,
   wordInCommand,
-  splitsCleanly,
   withoutUncertain,
   type ParsedCommand,
 } from './commandRequest';
@@ -41,13 +40,13 @@ export function parseKubectlGet(text: string, start: number, limit: number): Par
   const asGet = parseCommand(text, within, 'kubectl', KUBECTL_GET_FLAGS);
   const isDelete = asGet.operands[0]?.text.text === 'delete';
   const read = isDelete ? parseCommand(text, within, 'kubectl', DELETE_FLAGS) : asGet;
-  const { uses, anchor, shell, diagnostics, end } = read;
+  const { uses, anchor, diagnostics, end } = read;
   const [verb, ...operands] = read.operands;
   if (!isDelete) diagnostics.push(...checkVerb(verb, anchor));
   const keywords = verb ? [...read.keywords, verb] : read.keywords;
   const command = { ...read, operands, keywords, verbs: KUBECTL_VERBS };
   const raw = uses.get('raw')?.value;
-  const listed = raw ? rawRequest(command, raw) : listRequest(command, splitsCleanly(text, shell));
+  const listed = raw ? rawRequest(command, raw) : listRequest(command);
   const request = isDelete ? deleteRequest(listed, uses, checkVerb(verb, anchor)) : listed;
   return { request: { ...request, cluster: uses.cluster() }, end };
 }
@@ -82,17 +81,17 @@ function deleteRequest(
   };
 }
 
-/** Builds the request that `kubectl get` sends. `hasCleanWords` says that a shell splits the words as meant. */
-function listRequest(command: ParsedCommand, hasCleanWords: boolean): ParsedRequest {
+/** Builds the request that `kubectl get` sends. */
+function listRequest(command: ParsedCommand): ParsedRequest {
   const { uses, diagnostics, span, anchor } = command;
-  const options = withoutUncertain(optionsOf(uses), command.shell);
+  const options = withoutUncertain(optionsOf(uses), command);
   const allNamespaces = uses.isOn('all-namespaces');
   const named: Diagnostic[] = [];
   const resource = kubectlTarget(command.operands, anchor, named);
   named.push(...checkName(resource, options, allNamespaces));
 
   // Wrongly split words or a missing verb have their own error, which these would only follow.
-  if (hasCleanWords && command.keywords.length > 1) diagnostics.push(...named);
+  if (command.splitsCleanly && command.keywords.length > 1) diagnostics.push(...named);
   const chunk = chunkSize(uses, diagnostics);
   const isNamed = resource?.kind === 'word' && resource.name !== undefined;
   return {

@@ -1,15 +1,23 @@
-/** Finds the list in the script lines `NAME=$(kubectl get …)` and `if [!] kubectl get …`. */
+/** Finds the list in the script lines `NAME=$(kubectl get …)`, `for NAME in $(kubectl get …)` and `if [!] kubectl get …`. */
 import { splitShell } from '#common/shell/splitCommand';
 import type { Span } from '#common/sourceText/span';
 import { parseFlags } from '../shell/flags';
 import { KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
 import { operatorStart } from './commandRequest';
 
+const ASSIGNMENT = /(?:(?:local|export)[ \t]+)?[A-Za-z_]\w*="?\$\([ \t]*/;
+const LOOP = /for[ \t]+[A-Za-z_]\w*[ \t]+in[ \t]+\$\([ \t]*/;
+const CONDITION = /if[ \t]+(?:![ \t]+)?/;
+
 /** Anything else before kubectl, such as `ssh` or `KUBECONFIG=`, may mean another cluster. */
-const BEFORE_LIST = /(?:[A-Za-z_]\w*=\$\([ \t]*|if[ \t]+(?:![ \t]+)?)(?=kubectl[ \t\\])/y;
+const BEFORE_LIST = new RegExp(
+  String.raw`(?:${ASSIGNMENT.source}|${LOOP.source}|${CONDITION.source})(?=kubectl[ \t\\])`,
+  'y',
+);
 
 /** A redirection of the output, such as `>/dev/null` or `2>&1`. */
-const REDIRECTION = /(?:[ \t]|\\\r?\n)*(?:\d?>[>&]?|&>>?)[ \t]*[^\s;&|()<>]+/y;
+const REDIRECTION =
+  /(?:[ \t]|\\\r?\n)*(?:\d?>[>&]?|&>>?)[ \t]*(?:[^\s;&|()<>'"\\]|\\.|'[^'\n]*'|"[^"\n]*")+/y;
 const COMMAND_END = /(?:[ \t]|\\\r?\n)*(?:[;|)#\r\n]|&&|$)/y;
 
 export interface ListInScript {

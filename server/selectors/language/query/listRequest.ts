@@ -12,7 +12,6 @@ import {
   commandTokens,
   parseCommand,
   type FlagUses,
-  splitsCleanly,
   wordInCommand,
   withoutUncertain,
   type ParsedCommand,
@@ -41,13 +40,13 @@ const OPTION_FLAGS: readonly (readonly [string, RequestOption])[] = [
 /** Parses the request that starts with `list` at this offset. */
 export function parseListCommand(text: string, start: number, limit: number): ParsedRequestAndEnd {
   const command = parseCommand(text, { start, end: limit }, 'list', LIST_FLAGS);
-  const { uses, shell, diagnostics, anchor, span, end } = command;
+  const { uses, diagnostics, anchor, span, end } = command;
   const named: Diagnostic[] = [];
   const resource = parseResource(command, named);
 
   // If a shell splits the words wrongly, errors about the resource would only follow from that.
-  if (splitsCleanly(text, shell)) append(diagnostics, named);
-  const options = withoutUncertain(optionsOf(uses), shell);
+  if (command.splitsCleanly) append(diagnostics, named);
+  const options = withoutUncertain(optionsOf(uses), command);
   const follow = uses.isOn('follow') ? uses.get('follow')?.name : undefined;
   const paging = pagingOf(follow, options.get('limit')?.text.text, diagnostics);
   const request: ParsedRequest = {

@@ -2,7 +2,7 @@
 import { splitShell } from '#common/shell/splitCommand';
 import { lineAt, linesBetween, skipBlanks, trimEnd } from '#common/sourceText/lines';
 import type { Span } from '#common/sourceText/span';
-import { diagnostic, type Diagnostic } from '../diagnostics';
+import { diagnostic, withReason, type Diagnostic } from '../diagnostics';
 import { readNames, type Block } from './blocks';
 import type { ParsedQuery } from './checkQueries';
 import { checkRequest, isError } from './checkRequest';
@@ -204,9 +204,14 @@ class CommandReader {
       return { ...unparsed(command.anchor, error), end: Math.min(read.end, this.quotedTo) };
     }
 
-    // What follows the pipe of a valid query is ignored, whatever it is. A script's line may
-    // go on with a command that matters to the queries below.
-    if (read && !part && !hasErrors(read)) return command;
+    // A line of shell may go on with a command that matters to the queries below. An address or a
+    // log is no shell, and a `curl` has taken the lines below it.
+    if (read?.request.form === 'get' && !hasErrors(read)) {
+      const shell = startsCommand(begin)
+        ? text.slice(start, splitShell(text, start, limit).end)
+        : '';
+      if (!changesTarget(shell)) return command;
+    }
 
     const ownEnd = read?.end ?? command.end;
     const scriptEnd = this.hereDocuments.endOf({ start, end: ownEnd }, blockEnd);
@@ -397,6 +402,23 @@ function parseAfterPrompt(
   return { ...read, request: { ...read.request, diagnostics } };
 }
 
+/** Parses the kubectl command behind `before`, which may set variables. `KUBECONFIG=` counts as `--kubeconfig` does. */
+function parseAfterVariables(
+  text: string,
+  start: number,
+  before: string,
+  limit: number,
+): ParsedRequestAndEnd {
+  const read = parseKubectlGet(text, start + before.length, limit);
+  const at = before.search(/\bKUBECONFIG=/);
+  if (at < 0) return read;
+
+  const name = { start: start + at, end: start + at + 'KUBECONFIG'.length };
+  const mark = diagnostic('no-effect', 'KUBECONFIG has no effect in a query.', name);
+  const diagnostics = [withReason('callerOnly', mark), ...read.request.diagnostics];
+  return { ...read, request: { ...read.request, diagnostics } };
+}
+
 /** Parses a request that is written in one of our forms. Undefined for any other text. */
 function parseRequest(text: string, start: number, end: number): ParsedRequestAndEnd | undefined {
   const lineEnd = lineAt(text, start, end).end;
@@ -412,7 +434,7 @@ function parseRequest(text: string, start: number, end: number): ParsedRequestAn
   }
 
   const before = BEFORE_KUBECTL.exec(line)?.[0];
-  if (before !== undefined) return parseKubectlGet(text, start + before.length, end);
+  if (before !== undefined) return parseAfterVariables(text, start, before, end);
 
   // Python's urllib3 logs the server's address, then the request in quotes.
   return startsGetRequest(line) && !/^https?:\S+ "[A-Z]+ /.test(line)

@@ -60,9 +60,21 @@ function verbOf(words: readonly ShellWord[]): string {
 
 const isKnown = ({ isCertain }: ShellWord): boolean => isCertain;
 
+/** A variable may stand for the program's folder, as in `"$dir"/bin/kubectl`, but not for a part of its name. */
+function isKubectl({ text, span, isCertain }: ShellWord): boolean {
+  const found = PROGRAM.exec(text.text);
+  if (found === null || isCertain) return found !== null;
+
+  // An assignment runs nothing.
+  if (!found[0].startsWith('/') || /^[\w-]+=/.test(text.text)) return false;
+
+  const name = text.toDocument({ start: found.index, end: text.text.length });
+  return span.end - name.start <= `${found[0]}"`.length;
+}
+
 /** The word that runs kubectl; -1 if it is absent or only mentioned. */
 export function kubectlIndex(words: readonly ShellWord[]): number {
-  const at = words.findIndex(({ text, isCertain }) => isCertain && PROGRAM.test(text.text));
+  const at = words.findIndex(isKubectl);
   return at < 0 || isMentionOnly(words.slice(0, at)) ? -1 : at;
 }
 

@@ -26,8 +26,9 @@ export interface Script {
   readonly isWhole: boolean;
 }
 
-export function parseScript(text: string): Script {
-  return new ShellReader(text, 0, 0).read();
+/** Reads the text from the offset `from` on. */
+export function parseScript(text: string, from = 0): Script {
+  return new ShellReader(text, from, 0).read();
 }
 
 /** Its text begins with the next line, and is the input of `command`. */
@@ -95,6 +96,7 @@ class ShellReader {
     if (' \t\r'.includes(character)) this.end(1);
     else if (character === '\n') this.newLine();
     else if (this.closesFrame(character)) this.closeHere();
+    else if (this.text.startsWith('&>', this.at)) this.redirect();
     else if (';&|(){}'.includes(character) && !this.isInWord(character)) this.separate(character);
     else if (character === '#' && this.frame.word === undefined) this.comment();
     else if (character === '<' || character === '>') this.redirect();
@@ -203,8 +205,17 @@ class ShellReader {
   }
 
   private skipBraces(): void {
-    const end = this.text.indexOf('}', this.at);
-    this.at = end < 0 ? this.text.length : end + 1;
+    // They nest, as in `${A:-"${B}/x"}`.
+    const brace = /\\[^]|\$\{|\}/g;
+    brace.lastIndex = this.at;
+    let depth = 0;
+    for (let found = brace.exec(this.text); found !== null; found = brace.exec(this.text)) {
+      if (found[0] === '${') depth++;
+      if (found[0] === '}') depth--;
+      if (depth === 0) break;
+    }
+
+    this.at = depth === 0 ? brace.lastIndex : this.text.length;
   }
 
   private open(closing: ')' | '`', length: number): void {
@@ -227,17 +238,29 @@ class ShellReader {
   }
 
   private redirect(): void {
-    const { frame } = this;
+    const { frame, text, at } = this;
+    const isArithmetic = frame.parentheses.at(-1) === 'arithmetic';
+
+    // The number in `2>` is no word of the command.
+    const isNumbered = text[at] !== '&' && /^\s\d$/.test(text.slice(Math.max(0, at - 2), at));
+    if (isNumbered) frame.word = undefined;
     this.end(0);
-    const here =
-      frame.parentheses.at(-1) === 'arithmetic' ? undefined : hereDocumentAt(this.text, this.at);
+
+    // `<(…)` and `>(…)` are words, and the command goes on behind them.
+    if (text[at + 1] === '(' && !isArithmetic) {
+      this.word();
+      this.open(')', 2);
+      return;
+    }
+
+    const here = isArithmetic ? undefined : hereDocumentAt(text, at);
     if (here !== undefined) {
       frame.hereDocuments.push({ ...here, command: frame.words });
       this.at = here.operatorEnd;
       return;
     }
 
-    const signs = /[<>&]+/y;
+    const signs = />\||[<>&]+/y;
     signs.lastIndex = this.at;
     this.at += signs.exec(this.text)?.[0].length ?? 1;
     frame.isRedirected = true;

@@ -207,7 +207,7 @@ export const MAX_SCRIPT_LENGTH = 200_000;
 
 function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }: Visitors): void {
   const { value } = node;
-  if (typeof value !== 'string' || !/(?:kubectl|\boc)\s|\$\{?KUBECTL\b/.test(value)) return;
+  if (typeof value !== 'string' || !/(?:kubectl|\boc)"?\s|\$\{?KUBECTL\b/.test(value)) return;
 
   const span = nodeSpan(node) ?? { start: 0, end: 0 };
   if (value.length > MAX_SCRIPT_LENGTH) {

@@ -179,7 +179,7 @@ it.each([
   'oc get pods -A',
   'k3s kubectl get pods -A',
   'sudo microk8s kubectl get pods -A',
-  'KUBECONFIG=a.yaml /usr/local/bin/kubectl get pods -A',
+  'LANG=C /usr/local/bin/kubectl get pods -A',
   'kubectl.exe get pods -A',
 ])('reads %s as kubectl get', (text) => {
   expect(request(text)).toEqual(request('kubectl get pods -A'));

@@ -73,6 +73,10 @@ describe('a line that is no query', () => {
     'if KUBECONFIG=prod kubectl get pods; then',
     'PODS=$(KUBECONFIG=prod kubectl get pods)',
     'PODS=$(ssh prod kubectl get pods)',
+    'local PODS="$(ssh prod kubectl get pods)"',
+    'for pod in $(KUBECONFIG=prod kubectl get pods); do',
+    'for pod in $(kubectl get pods -n "$NS"); do',
+    'PODS=$(kubectl get pods 2>"a|b" -l app=web)',
     'PODS=$(kubectl exec etcd -- etcdctl get a)',
     'Then run `PODS=$(kubectl get pods)`.',
     'echo "if kubectl get pods"',
@@ -180,6 +184,10 @@ describe('a list in a line of a script', () => {
     `PODS=$(${LIST})`,
     `  count=$( ${LIST} | wc -l) # all`,
     `PODS=$(${LIST} 2>/dev/null) || exit 1`,
+    `PODS="$(${LIST})"`,
+    `local pods="$(${LIST} 2>"a|b" | wc -l)"`,
+    `export PODS=$(${LIST} | grep "$x")`,
+    `for pod in $(${LIST}); do echo "$pod"; done`,
     `if ${LIST}`,
     `if ${LIST}; then`,
     `if ! ${LIST} >/dev/null 2>&1; then curl -u me:secret h; fi`,
@@ -372,6 +380,10 @@ describe('a line that changes the target', () => {
     '$env:KUBECONFIG = "prod.yaml"',
     'if true; then kubectx prod; fi',
     'kubectl get ns && kubens shop',
+    'kubectl get ns | grep -q prod && kubectx prod',
+    'kubectl get ns shop >/dev/null && kubens shop',
+    'list namespaces | grep -q shop && kubens shop',
+    'export KUBECONFIG="$(kubectl get cm paths -o name)"',
     'if kubectl get ns shop; then kubens shop; fi',
     'KUBECONFIG=$(kubectl get cm paths -o name)',
     'First run `kubectx prod`.',
@@ -458,11 +470,29 @@ describe('a line that changes the target', () => {
     'cp ~/.kube/config ~/.kube/config.old',
     "cat <<'EOF'\nDon't run `kubectx prod`.\nEOF",
     'oc get project shop',
+    'kubectl get pods | grep kubectx',
+    'kubectl get pods | wc -l # then kubectx prod',
+    'kubectl get pods > kubens',
+    'oc project 2>/dev/null',
   ])('%j does not', (line) => {
     const lines = outline(`${line}\n${NODES}`);
     expect(lines).not.toContain('stop');
     expect(lines.at(-1)).toBe('nodes');
   });
+});
+
+it('stops at a switch behind a curl, but not at one that an address mentions', () => {
+  const rest = `https://h/api/v1/pods | grep -q web && kubectx prod\n###\n${NODES}`;
+  expect(outline(`curl ${rest}`)).toEqual(['stop', 'nodes']);
+  expect(outline(`GET /api/v1/pods?limit=1&kubectx\n${NODES}`)).toEqual(['pods', 'nodes']);
+});
+
+it('warns of KUBECONFIG before kubectl as of --kubeconfig', () => {
+  const [[, , ofFlag = ''] = []] = faults(`${NODES} --kubeconfig prod`);
+  expect(faults(`sudo KUBECONFIG=prod ${NODES}`)).toEqual([
+    ['no-effect', 'KUBECONFIG', ofFlag.replace('--kubeconfig', 'KUBECONFIG')],
+  ]);
+  expect(faults(`OLD_KUBECONFIG=prod ${NODES}`)).toEqual([]);
 });
 
 describe('a quoted text of several lines', () => {
