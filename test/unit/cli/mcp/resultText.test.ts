@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { resultText } from '#cli/mcp/resultText';
 
 const times = <T>(count: number, make: (i: number) => T): T[] =>
@@ -56,5 +56,59 @@ it('counts the warnings beyond 200', () => {
 it("cuts lint's commands for charts, which are rows and no steps", () => {
   expect(cut({ hidden: { commands: messages } }, 2)).toEqual({
     hidden: { commands: messages.slice(0, 2), commandsLeftOut: 7 },
+  });
+});
+
+describe('with rows=20', () => {
+  const caller = { users: times(30, String), rows: times(30, String) };
+
+  it('keeps the lists inside a row at their default length, and counts the rest', () => {
+    const short = {
+      users: times(5, String),
+      usersLeftOut: 25,
+      rows: times(5, String),
+      rowsLeftOut: 25,
+    };
+    expect(cut({ callers: times(21, () => caller) }, 20)).toEqual({
+      callers: times(20, () => short),
+      callersLeftOut: 1,
+    });
+  });
+
+  it('gives a row no more details than fit the default answer', () => {
+    const namespaces = times(5, () => ({ namespace: 'n'.repeat(1200) }));
+    expect(cut({ resources: times(20, () => ({ namespaces })) }, 20)).toEqual({
+      resources: times(20, () => ({ namespaces: namespaces.slice(0, 2), namespacesLeftOut: 3 })),
+    });
+  });
+
+  it("gives 20 entries of each list in a table's only row", () => {
+    const long = {
+      users: times(20, String),
+      usersLeftOut: 10,
+      rows: times(20, String),
+      rowsLeftOut: 10,
+    };
+    expect(cut({ callers: [caller] }, 20)).toEqual({ callers: [long] });
+  });
+});
+
+it('cuts the lists inside a row to rows=2', () => {
+  const short = { users: ['0', '1'], usersLeftOut: 1 };
+  expect(cut({ callers: times(2, () => ({ users: times(3, String) })) }, 2)).toEqual({
+    callers: [short, short],
+  });
+});
+
+it('writes an int64 as a number', () => {
+  expect(cut({ receipt: { remainingItemCount: 7n } })).toEqual({
+    receipt: { remainingItemCount: 7 },
+  });
+});
+
+it('hides a JSON Web Token in any text', () => {
+  const token = `${Buffer.from('{"alg":"RS256","kid":"one"}').toString('base64url')}.e30.c2ln`;
+  expect(cut({ answer: `GET /api?x=${token}` })).toEqual({
+    answer: 'GET /api?x=(a JSON Web Token, which is a credential)',
   });
 });
