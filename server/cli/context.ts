@@ -5,6 +5,7 @@ import { cellText } from '#common/text/escape';
 import type { PinnedKubeconfig } from '#engine/sources/apiServer/client/pinnedKubeconfig';
 import { StoppedError, type CliError } from './exit';
 import type { PrintedItem } from './output/rows';
+import type { ReceiptLine } from './receipts/receiptJson';
 import type { MessageOutput, RowOutput } from './terminal/outputStreams';
 import type { SecretQuestion } from './terminal/prompt';
 import type { Invocation } from './terminal/shell';
@@ -50,6 +51,10 @@ export interface Context {
   readonly onListed?: ((items: readonly PrintedItem[]) => void) | undefined;
   /** Set for an assistant's list on etcd. Gets the sentence on the user's API server, which a JSON receipt lacks. */
   readonly onServerCost?: ((sentence: string) => void) | undefined;
+  /** Set for an assistant's list. Gets the lines of a JSON receipt, which are then not printed. */
+  readonly onReceipt?: ((line: ReceiptLine) => void) | undefined;
+  /** Set for an assistant. Gets the error that ends the command, which is then not printed. */
+  readonly onError?: ((text: string) => void) | undefined;
   /** Style of standard output. */
   readonly rowStyle: Style;
 }

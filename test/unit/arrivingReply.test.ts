@@ -1,7 +1,8 @@
 /** The bytes of a slow reply, on their way from etcd or an API server to each front end. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { requestJson } from '#cli/receipts/receiptJson';
+import { requestLine } from '#cli/receipts/receiptJson';
+import { compactJson } from '#engine/kube/print/json';
 import { runningText } from '#cli/receipts/receiptText';
 import { ServerReceipt } from '#cli/receipts/serverReceipt';
 import { contextAddress } from '#cli/sources/session';
@@ -87,7 +88,9 @@ describe('a list from etcd', () => {
       'request 1: list, a page of 500 …',
       'request 1: list, a page of 500, receiving 4.0 of 5.0 MB …',
     ]);
-    expect(requestJson(receipt.requests[0]!)).toMatch(/"durationMs":500,"firstByteMs":100}$/);
+    expect(compactJson(requestLine(receipt.requests[0]!))).toMatch(
+      /"durationMs":500,"firstByteMs":100}$/,
+    );
   });
 
   it('stops showing the bytes of a page when it is here', async () => {
@@ -107,7 +110,7 @@ describe('a list from etcd', () => {
   it('gives the first byte to the page that replaces a failed stream', async () => {
     const { receipt } = await list('stream, then page');
     expect(receipt.requests.map(({ firstByteMs }) => firstByteMs)).toEqual([undefined, 100]);
-    expect(requestJson(receipt.requests[0]!)).not.toContain('firstByteMs');
+    expect(compactJson(requestLine(receipt.requests[0]!))).not.toContain('firstByteMs');
   });
 });
 

@@ -54,17 +54,25 @@ export function auditCsv(audit: Audit): string {
 const timeOf = (at: number | null | undefined): string | null =>
   at === undefined || at === null ? null : new Date(at).toISOString();
 
-const withDates = (period: Pick<AuditEpisode, 'since' | 'until'>): object => ({
+type Period = Pick<AuditEpisode, 'since' | 'until'>;
+type Dated<T> = Omit<T, keyof Period> & Record<keyof Period, string | null>;
+
+const withDates = <T extends Period>(period: T): Dated<T> => ({
   ...period,
   since: timeOf(period.since),
   until: timeOf(period.until),
 });
 
-export function auditJson(audit: Audit): string {
+export const auditJson = (audit: Audit): string =>
+  `${indentedJson(auditDocument(audit) as unknown as JsonValue)}\n`;
+
+export type AuditDocument = ReturnType<typeof auditDocument>;
+
+export function auditDocument(audit: Audit) {
   const { report, reads } = audit;
   const { headline, total, timeline, skipped, warnings, notes } = report;
   const groups = audit.groups();
-  const json = {
+  return {
     status: report.status,
     health: report.health,
     headline,
@@ -103,7 +111,6 @@ export function auditJson(audit: Audit): string {
     })),
     groups: groups.map(groupJson),
   };
-  return `${indentedJson(json as unknown as JsonValue)}\n`;
 }
 
 function groupJson(group: ShownGroup): object {

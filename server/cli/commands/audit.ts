@@ -19,7 +19,7 @@ import type { ReadLogs } from '#diagnosis/audit/log/readLogs';
 import { COUNTED_ROWS, hasCountedRows, listRequests } from '#diagnosis/audit/requests/listRequests';
 import type { Evidence } from '#explain/facts/evidence';
 import type { AuditPlan } from '../args/audit';
-import { auditCsv, auditJson } from '../audit/auditData';
+import { auditCsv, auditDocument, auditJson } from '../audit/auditData';
 import { auditText } from '../audit/auditText';
 import { auditPage } from '../audit/html';
 import { requestFormat, requestsCommand } from '../audit/requestFormats';
@@ -27,6 +27,7 @@ import { ClusterInputs } from '../reports/clusterInputs';
 import { note, warn, type Context } from '../context';
 import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../terminal/interruptible';
+import { handOver } from '../reports/handOver';
 import { noteUsageCommand } from '../reports/noteUsageCommand';
 import { repeatVerdict } from '../reports/repeatVerdict';
 import type { RequestFilter } from '#protocol/reports/requestFilter';
@@ -49,6 +50,7 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
       ? await auditPage(audit, plan)
       : await interruptible(() => printed(audit, plan, context), context.signal);
   await context.rows.write(output);
+  handOver(context, () => ({ kind: 'audit', document: auditDocument(audit) }));
   for (const text of notesOf(audit, plan, context)) note(context, text);
 
   // The command repeats the source's flags, which an anonymous report must not show.

@@ -12,10 +12,11 @@ import { measureSource } from '#explain/answer/measureSource';
 import { namesEtcd } from '../args/connection';
 import type { ExplainPlan } from '../args/explain';
 import { ClusterInputs } from '../reports/clusterInputs';
+import { handOver } from '../reports/handOver';
 import { warn, type Context } from '../context';
 import { describeError } from '../errors/describeError';
 import { ExitCode } from '../exit';
-import { explainOutput, type Estimated } from '../explain/explainOutput';
+import { explainAnswers, explainOutput, type Estimated } from '../explain/explainOutput';
 import { explainQueries, type Explained } from '../explain/explainQueries';
 import { interruptible } from '../terminal/interruptible';
 import { noteEmptyRoot, noticePrinter } from '../notes/notices';
@@ -33,6 +34,7 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
   const width = lineWidth(context.rows);
   const print = (): string => withoutWebTokens(explainOutput(results, paste, { ...plan, width }));
   await context.rows.write(await interruptible(print, context.signal));
+  handOver(context, () => ({ kind: 'explain', document: explainAnswers(results, paste, plan) }));
   return ExitCode.done;
 }
 

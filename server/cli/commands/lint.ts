@@ -7,11 +7,12 @@ import { ExitCode, failure } from '../exit';
 import { baseLine } from '../lint/baseText';
 import { uncheckedLines } from '../lint/clusterText';
 import { costText } from '#selectors/checks/cluster/clusterText';
-import { lintJson } from '../lint/json';
+import { lintDocument, lintJson } from '../lint/json';
 import { lintFiles } from '../lint/lintFiles';
 import { failsRun, totalCounts } from '../lint/report';
 import { sarif } from '../lint/sarif';
 import { chartFailures, gapLines, hiddenLines, lintSummary } from '../lint/text';
+import { handOver } from '../reports/handOver';
 import { sameSourceCommand } from '../sources/sameSourceCommand';
 
 export async function runLint(
@@ -34,6 +35,7 @@ export async function runLint(
 
   if (plan.output === 'json') await context.rows.write(lintJson(report, plan.verbose));
   if (plan.output === 'sarif') await context.rows.write(sarif(report, version));
+  handOver(context, () => ({ kind: 'lint', document: lintDocument(report, plan.verbose) }));
   for (const { text } of chartFailures(report)) warn(context, text);
   const failing = files.find(failsRun);
 

@@ -2,7 +2,7 @@
 import { thousands } from '#common/text/numbers';
 import { lineWidth } from '#common/text/wrapText';
 import { ScrapeError } from '#engine/scrape/errors';
-import { reportJson } from '#diagnosis/metrics/reportJson';
+import { metricsDocument, reportJson } from '#diagnosis/metrics/reportJson';
 import type { Scrape } from '#engine/scrape/model';
 import type { LiveScrapes } from '#engine/scrape/serverHealth';
 import { metricsReport } from '#diagnosis/metrics/report';
@@ -14,6 +14,7 @@ import type { MetricsPlan } from '../args/metrics';
 import { note, warn, type Context } from '../context';
 import { ExitCode, failure } from '../exit';
 import { interruptible } from '../terminal/interruptible';
+import { handOver } from '../reports/handOver';
 import { warnIfNotReady, writeAnswer } from '../reports/liveServer';
 import { readScrapeFile } from '../files/readScrapeFile';
 import { shownName, streamText } from '../files/readText';
@@ -60,6 +61,7 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
 
   const output = await interruptible(print, signal);
   await writeAnswer(output, context);
+  handOver(context, () => ({ kind: 'metrics', document: metricsDocument(report) }));
   if (plan.context) noteUsageCommand(report.verdict.findings, context);
   if (plan.output !== 'json')
     repeatVerdict(output, [describeMetrics(report, { top: 1, isVerbose: false })], context);

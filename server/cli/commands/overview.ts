@@ -9,7 +9,9 @@ import { readOverview, type OverviewReading } from '#engine/sources/readOverview
 import type { OverviewPlan } from '../args/overview';
 import { note, type Context } from '../context';
 import { ExitCode } from '../exit';
+import { handOver } from '../reports/handOver';
 import { warnIfNotReady, writeAnswer } from '../reports/liveServer';
+import { overviewDocument, type PartCommands } from '../reports/overviewDocument';
 import { pageHtml } from '../reports/pageHtml';
 import { repeatVerdict } from '../reports/repeatVerdict';
 import { noteCoverage } from '../sources/noteCoverage';
@@ -17,8 +19,6 @@ import { sameSourceCommand } from '../sources/sameSourceCommand';
 import { sourceName, withSource } from '../sources/session';
 import { commandLine } from '../terminal/shell';
 import { lockedOutOptions, tryAllText } from '../usage/lockedOut';
-
-type Commands = Readonly<Record<OverviewPart['question'], string>>;
 
 export async function runOverview(plan: OverviewPlan, context: Context): Promise<ExitCode> {
   const { connection, seconds, anonymize } = plan;
@@ -57,13 +57,15 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
   const isLockedOut = 'noUsage' in read && read.noUsage.isLockedOut === true;
   const untried = isLockedOut ? [tryAllText(`${commands.usage} --yes`)] : [];
   const overview = { ...report, blindSpots: [...report.blindSpots, ...untried] };
+  const document = overviewDocument(overview, commands);
   const formats = {
     table: () => printOverview(overview, commands, lineWidth(context.rows)),
-    json: () => overviewJson(overview, commands),
+    json: () => `${JSON.stringify(document, null, 2)}\n`,
     html: () => overviewHtml(overview, reading.name),
   };
   const output = await formats[plan.output]();
   await writeAnswer(output, context);
+  handOver(context, () => ({ kind: 'overview', document }));
   if ('etcdUsage' in read && !anonymize) noteCoverage(coverageOf(read.etcdUsage), context);
   if (plan.output === 'table') repeatVerdict(output, overview.parts, context);
   return overview.parts.length === 0 ? ExitCode.failed : ExitCode.done;
@@ -76,7 +78,7 @@ async function demoLoad(anonymize: boolean, { clock, signal }: Context): Promise
   return sampleLoad({ stdin: sampleLogStream, clock, signal, anonymize });
 }
 
-function commandsFor(plan: OverviewPlan, context: Context): Commands {
+function commandsFor(plan: OverviewPlan, context: Context): PartCommands {
   // The source's flags would show the names that --anonymize hides.
   const command = (...words: string[]): string =>
     plan.anonymize ? commandLine(words, context.invocation) : sameSourceCommand(words, context);
@@ -84,24 +86,6 @@ function commandsFor(plan: OverviewPlan, context: Context): Commands {
     load: plan.isDemo ? command('audit') : `${command('metrics')} --interval=${plan.seconds}s`,
     usage: command('usage'),
   };
-}
-
-function overviewJson(overview: Overview, commands: Commands): string {
-  const { about, health, missing, parts, blindSpots } = overview;
-  const statuses = parts.map(({ status }) => status);
-
-  // One part alone covers only the load or only the space, which is too little for an all-clear.
-  const isClear = parts.length > 1 && statuses.every((status) => status === 'healthy');
-  const withoutTrouble = isClear ? 'healthy' : 'unknown';
-  const document = {
-    status: statuses.includes('trouble') ? 'trouble' : withoutTrouble,
-    about,
-    health,
-    missing,
-    parts: parts.map((part) => ({ ...part, command: commands[part.question] })),
-    blindSpots,
-  };
-  return `${JSON.stringify(document, null, 2)}\n`;
 }
 
 function overviewHtml(report: Overview, name: string): Promise<string> {

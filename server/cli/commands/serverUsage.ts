@@ -13,12 +13,13 @@ import { failAfterAnswer } from '../errors/describeError';
 import { failure } from '../exit';
 import { readScrapeFile } from '../files/readScrapeFile';
 import { shownName, streamText } from '../files/readText';
+import { handOver } from '../reports/handOver';
 import { repeatVerdict } from '../reports/repeatVerdict';
 import { sameSourceCommand } from '../sources/sameSourceCommand';
 import { sourceName, withSource } from '../sources/session';
 import { lockedOutOptions, tryAllText } from '../usage/lockedOut';
 import { printUsage } from '../usage/printUsage';
-import { serverUsageCsv, serverUsageJson } from '../usage/serverFormats';
+import { serverUsageCsv, serverUsageDocument, serverUsageJson } from '../usage/serverFormats';
 
 export async function runServerUsage(plan: ServerUsagePlan, context: Context): Promise<void> {
   const { scrapeFile, top, verbose } = plan;
@@ -42,6 +43,7 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
   };
   const text = formats[plan.output]();
   await context.rows.write(text);
+  handOver(context, () => ({ kind: 'usage', document: serverUsageDocument(usage, now) }));
   if (plan.output === 'table') repeatVerdict(text, [report], context);
 }
 

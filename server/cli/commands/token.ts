@@ -19,13 +19,15 @@ import type { TokenPlan } from '../args/plan';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';
 import { readText, STDIN } from '../files/readText';
+import { handOver, type TokenDocument } from '../reports/handOver';
 import type { ConnectionPlan } from '../args/connection';
 
 export async function runToken(plan: TokenPlan, context: Context): Promise<ExitCode> {
   switch (plan.command) {
     case 'token decode': {
-      const text = decodeLines(await extractToken(plan.token, context), plan.prefix).join('\n');
-      await context.rows.write(`${plan.isJson ? JSON.stringify(tokenFields(text)) : text}\n`);
+      const document = tokenDocument(await extractToken(plan.token, context), plan.prefix);
+      await context.rows.write(`${plan.isJson ? JSON.stringify(document) : tokenText(document)}\n`);
+      handOver(context, () => ({ kind: 'token', document }));
       return ExitCode.done;
     }
     case 'token check':
@@ -139,37 +141,28 @@ function decodeOrFail(token: string, prefix: string): DecodedToken {
 }
 
 const RELATIVE =
-  "start key  relative to the list's prefix: to see it, add --prefix /registry/RESOURCE/[NAMESPACE/]";
+  "relative to the list's prefix: to see it, add --prefix /registry/RESOURCE/[NAMESPACE/]";
+const NOT_UTF8 = 'the start key contains U+FFFD: the original key was probably not UTF-8';
 
-function decodeLines(token: string, prefix: string | undefined): string[] {
+function tokenDocument(token: string, prefix: string | undefined): TokenDocument {
   const { resourceVersion, start } = decodeOrFail(token, prefix ?? '/');
   const key = tokenStartKey(token, utf8(prefix ?? '/'), { isOutsideRoot: true });
   const json = Buffer.from(decodeRawUrlBase64(token)).toString('utf8');
-  const lines = [
-    `json       ${cellText(json)}`,
-    `revision   ${revisionText(resourceVersion)}`,
-    `start      ${cellText(start)}`,
-    prefix === undefined ? RELATIVE : `start key  ${keyText(key)}`,
-  ];
-  if (start.includes('\ufffd')) {
-    lines.push('note       the start key contains U+FFFD: the original key was probably not UTF-8');
-  }
-
-  return lines;
+  return {
+    json: cellText(json),
+    revision: revisionText(resourceVersion),
+    start: cellText(start),
+    'start key': prefix === undefined ? RELATIVE : keyText(key),
+    ...(start.includes('\ufffd') && { note: NOT_UTF8 }),
+  };
 }
 
-/** Turns the output of `token decode` into JSON. */
-export function tokenFields(output: string): Record<string, string> {
-  return Object.fromEntries(
-    output
-      .trimEnd()
-      .split('\n')
-      .map((line): [string, string] => {
-        const [, name = line, value = ''] = /^(.*?) {2,}(.*)$/.exec(line) ?? [];
-        return [name, value];
-      }),
-  );
-}
+const NAME_WIDTH = 11;
+
+const tokenText = (document: TokenDocument): string =>
+  Object.entries(document)
+    .map(([name, value]) => `${name.padEnd(NAME_WIDTH)}${value}`)
+    .join('\n');
 
 function revisionText(revision: bigint): string {
   if (revision < 0n) return `${revision} (the latest revision, so pages may be inconsistent)`;

@@ -15,10 +15,11 @@ import type { UsagePlan } from '../args/usage';
 import { confirmFullRead } from '../sources/confirmFullRead';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot } from '../notes/notices';
+import { handOver } from '../reports/handOver';
 import { repeatVerdict } from '../reports/repeatVerdict';
 import { noteCoverage } from '../sources/noteCoverage';
 import { requireEtcd, withSource } from '../sources/session';
-import { usageCsv, usageJson } from '../usage/etcdFormats';
+import { usageCsv, usageDocument, usageJson } from '../usage/etcdFormats';
 import { printUsage } from '../usage/printUsage';
 
 export function runUsage(plan: UsagePlan, context: Context): Promise<void> {
@@ -50,6 +51,7 @@ async function measure(source: Source, plan: UsagePlan, context: Context): Promi
   };
   const text = formats[output]();
   await context.rows.write(text);
+  handOver(context, () => ({ kind: 'usage', document: usageDocument(usage) }));
   note(context, readCostText(usage));
   noteCoverage(coverageOf(usage), context);
   if (output === 'table') repeatVerdict(text, [report], context);

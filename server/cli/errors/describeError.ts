@@ -209,7 +209,7 @@ function textWithNextStep(thrown: unknown, context: Context): string | undefined
 }
 
 export function reportError(error: unknown, context: Context): ExitCode {
-  const { notes, style, signal } = context;
+  const { notes, style, signal, onError } = context;
   const reason: unknown = signal.reason;
 
   // After a stop, the error is only its consequence, so report why we stopped.
@@ -221,7 +221,10 @@ export function reportError(error: unknown, context: Context): ExitCode {
   // Messages repeat arguments, which may contain terminal control sequences.
   const message = exitCode === ExitCode.expired ? text : shortened(withoutWebTokens(text));
   const safe = message.split('\n').map(cellText).join('\n');
-  if (actual instanceof StoppedError && safe !== '') notes.line(safe);
-  else if (safe !== '') notes.line(`${style.red('error:')} ${safe}`);
+  if (safe === '') return exitCode;
+
+  const line = actual instanceof StoppedError ? safe : `${style.red('error:')} ${safe}`;
+  if (onError) onError(line);
+  else notes.line(line);
   return exitCode;
 }

@@ -10,11 +10,16 @@ import {
   type LintReport,
 } from './report';
 
-export function lintJson(
+export const lintJson = (report: LintReport, isVerbose: boolean): string =>
+  `${safeJson(lintDocument(report, isVerbose))}\n`;
+
+export type LintDocument = ReturnType<typeof lintDocument>;
+
+export function lintDocument(
   { files, unread, excluded, charts, cluster, base }: LintReport,
   isVerbose: boolean,
-): string {
-  const report = {
+) {
+  return {
     files: fileCount(files),
     selectors: selectorCount(files),
     coverage: totalCoverage(files),
@@ -36,5 +41,4 @@ export function lintJson(
     cluster,
     base: base && { ...base, title: undefined },
   };
-  return `${safeJson(report)}\n`;
 }

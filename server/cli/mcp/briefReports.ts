@@ -1,109 +1,141 @@
 /**
- * Turns a command's JSON into a tool's result. Every field passes unless it is dropped here, so an
+ * Turns a command's report into a tool's result. Every field passes unless it is dropped here, so an
  * assistant gets new facts by default. `test/unit/cli/mcp` lists the fields that pass.
  */
-import { pick, rowsIn, without, type Json } from './pickFields';
+import type { MetricsDocument } from '#diagnosis/metrics/reportJson';
+import type { AuditDocument } from '../audit/auditData';
+import type { ExplainAnswer } from '../explain/explainOutput';
+import type { LintDocument } from '../lint/json';
+import type { CommandReport } from '../reports/handOver';
+import type { OverviewDocument } from '../reports/overviewDocument';
+import type { UsageDocument } from '../usage/etcdFormats';
+import type { ServerUsageDocument } from '../usage/serverFormats';
 
-const DROPPED = {
-  // Charts, and tables that repeat their figures.
-  overview: ['parts.tables', 'parts.bars'],
-  // Charts, and the callers' rows split by user. `messages` has the warnings and the notes.
-  audit: ['timeline', 'callers.buckets', 'groups', 'ungrouped', 'warnings', 'notes'],
-  // Raw counters. The verdict's findings move to the top, and `messages` has the notes.
-  metrics: ['etcd', 'watchCache', 'left', 'samples', 'verdict.findings', 'notes'],
-  // A fix holds the text of a manifest.
-  lint: ['findings.fixes'],
-  explain: [
-    // The trail of rules, and the tables of `--verbose`.
-    'trail',
-    'atEtcd',
-    'following',
-    'alternatives',
-    'gates',
-    'estimate',
-    // `saves` has the figures that differ.
-    'cheaper.cost',
-    // It names a flag.
-    'toMeasure',
-  ],
-} as const;
-
-const SEVERITIES = ['error', 'warning', 'information', 'hint'];
-
-export function briefOverview(report: Json): Json {
-  const parts = rowsIn(report['parts']).map((part) => ({ ...part, ...barsAsRows(part) }));
-  return without({ ...report, parts }, DROPPED.overview);
+/** Any tool's report. `explain` hands over another command's report if that one reads its input. */
+export function briefReport({ kind, document }: CommandReport): object {
+  switch (kind) {
+    case 'overview':
+      return briefOverview(document);
+    case 'audit':
+      return briefAudit(document);
+    case 'metrics':
+      return briefMetrics(document);
+    case 'usage':
+      return briefUsage(document);
+    case 'lint':
+      return briefLint(document);
+    case 'explain':
+      return { answers: document.map(briefAnswer) };
+    case 'token':
+      return document;
+  }
 }
 
-function barsAsRows(part: Json): Json {
-  const bars = part['bars'] as Json | undefined;
-  const rows = rowsIn(bars?.['rows']).map(({ name, figure }) => ({
-    name,
-    ...pick(figure, 'text'),
+/** Turns each part's chart into rows, and drops the tables, which repeat its figures. */
+function briefOverview(report: OverviewDocument): object {
+  const parts = report.parts.map(({ tables: _tables, bars, ...part }) => ({
+    ...part,
+    rowsAre: bars?.title,
+    rows: bars?.rows.map(({ name, figure }) => ({ name, text: figure.text })),
   }));
-  return { rowsAre: bars?.['title'], rows };
+  return { ...report, parts };
 }
 
-export function briefAudit(report: Json): Json {
+function briefAudit(report: AuditDocument): object {
+  const {
+    // A chart, and the callers' rows split by user.
+    timeline: _timeline,
+    groups: _groups,
+    ungrouped: _ungrouped,
+    // `messages` has these.
+    warnings: _warnings,
+    notes: _notes,
+    ...kept
+  } = report;
+
   // The worst come first, since a list is cut at its end.
-  const episodes = rowsIn(report['episodes'])
-    .toSorted((a, b) => Number(a['rank']) - Number(b['rank']))
+  const episodes = report.episodes
+    .toSorted((a, b) => a.rank - b.rank)
     // A single time only repeats `since` and `until`.
-    .map((entry) => (rowsIn(entry['times']).length > 1 ? entry : without(entry, ['times'])));
-  const callers = rowsIn(report['callers']).map((caller) => ({
+    .map(({ times, ...episode }) => (times.length > 1 ? { ...episode, times } : episode));
+  const callers = report.callers.map(({ buckets: _buckets, ...caller }) => ({
     ...caller,
-    ...pick(rowsIn(caller['rows'])[0], 'request'),
+    request: caller.rows[0]?.request,
   }));
 
   // The command's `requests` counts only the reads.
-  const counts = { ...pick(report['total'], 'requests'), reads: report['requests'] };
-  return without({ ...report, ...counts, episodes, callers }, DROPPED.audit);
+  return { ...kept, requests: report.total.requests, reads: report.requests, episodes, callers };
 }
 
+/** Moves the verdict's findings to the top, where the other reports have theirs. */
+function briefMetrics(report: MetricsDocument): object {
+  const {
+    // Raw counters.
+    etcd: _etcd,
+    watchCache: _watchCache,
+    left: _left,
+    samples: _samples,
+    // `messages` has these.
+    notes: _notes,
+    ...kept
+  } = report;
+  const { findings, ...verdict } = report.verdict;
+  return { headline: verdict.headline, findings, ...kept, verdict };
+}
+
+type AnyUsage = UsageDocument | ServerUsageDocument;
+
 /** Drops nothing, and puts the answer before the figures. */
-export const briefUsage = (report: Json): Json => ({
-  ...pick(report, 'findings verdict remedies'),
-  ...report,
-  unsized: unsizedRows(rowsIn(report['resources'])),
-});
+function briefUsage({ findings, verdict, remedies, ...figures }: AnyUsage): object {
+  return { findings, verdict, remedies, ...figures, unsized: unsizedRows(figures.resources) };
+}
 
 /**
  * The resources of unknown size, such as Events, which may be what fills etcd. They follow those
  * with a size, so the cut of `resources` would lose them.
  */
-function unsizedRows(resources: readonly Json[]): Json[] {
-  const hasSizes = resources.some(({ bytes }) => Number(bytes) > 0);
+function unsizedRows(resources: readonly AnyUsage['resources'][number][]): object[] {
+  const hasSizes = resources.some(({ bytes }) => bytes !== null && bytes > 0);
   if (!hasSizes) return [];
 
   return resources
     .filter(({ bytes, objects }) => bytes === null && objects !== 0)
-    .map((row) => pick(row, 'resource objects'));
+    .map(({ resource, objects }) => ({ resource, objects }));
 }
+
+const SEVERITIES = ['error', 'warning', 'information', 'hint'];
 
 /** Puts the most serious findings and gaps first, since a list is cut at its end. */
-export function briefLint(report: Json): Json {
-  const rank = ({ severity }: Json): number => SEVERITIES.indexOf(String(severity));
-  const findings = rowsIn(report['findings']).toSorted((a, b) => rank(a) - rank(b));
-  const isUnmatched = ({ state }: Json): number => Number(state === 'unmatched');
-  const gaps = rowsIn(report['gaps']).toSorted((a, b) => isUnmatched(b) - isUnmatched(a));
+function briefLint({ findings, ...report }: LintDocument): object {
+  const worstFirst = findings.toSorted(
+    (a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity),
+  );
+  const gaps = report.gaps?.toSorted(
+    (a, b) => Number(b.state === 'unmatched') - Number(a.state === 'unmatched'),
+  );
 
-  return without({ ...pick(report, 'findings'), ...report, findings, gaps }, DROPPED.lint);
+  // A fix holds the text of a manifest.
+  const withoutFixes = worstFirst.map(({ fixes: _fixes, ...finding }) => finding);
+  return { findings: withoutFixes, ...report, gaps };
 }
 
-/** `explain` prints an array, unless it hands its input to another command. */
-export function briefExplain(output: Json | Json[]): Json {
-  if (Array.isArray(output)) {
-    // Programs rely on `cost` being an object, also for an error or a refused request.
-    const answers = output.map((each) => ({ ...each, cost: each['cost'] ?? {} }));
-    return { answers: answers.map((each) => without(each, DROPPED.explain)) };
-  }
+function briefAnswer(answer: ExplainAnswer): object {
+  const {
+    // The trail of rules, and the tables of `--verbose`.
+    trail: _trail,
+    atEtcd: _atEtcd,
+    following: _following,
+    alternatives: _alternatives,
+    gates: _gates,
+    estimate: _estimate,
+    // It names a flag.
+    toMeasure: _toMeasure,
+    ...kept
+  } = answer;
 
-  if ('callers' in output) return briefAudit(output);
-  if ('coverage' in output) return briefLint(output);
+  // `saves` has the figures that differ.
+  const cheaper = answer.cheaper?.map(({ cost: _cost, ...way }) => way);
 
-  // Whichever command answers, its verdict and findings are at the top.
-  const { verdict } = output;
-  if ('watchCache' in output)
-    return { ...pick(verdict, 'headline findings'), ...without(output, DROPPED.metrics) };
-  return { ...pick(verdict, 'sentences'), ...briefUsage(output) };
+  // Programs rely on `cost` being an object, also for an error or a refused request.
+  return { ...kept, cheaper, cost: answer.cost ?? {} };
 }

@@ -2,11 +2,12 @@
 import { bytesText, mebibytes } from '#common/text/numbers';
 import type { Figure } from '#common/text/estimatedFigure';
 import { FILTERS, type FilterName } from '#common/text/listFilters';
-import type { StoredKeys } from '#explain/cost/estimateModel';
 import type { RequestCost } from '#explain/cost/model';
 import { failure } from '../exit';
+import type { ExplainAnswer } from '../explain/explainOutput';
 import { namespaceText } from '../output/name';
-import { flagsOf, parsedJson, type Json } from './pickFields';
+import type { ReceiptLine } from '../receipts/receiptJson';
+import { flagsOf } from './flagsOf';
 import { ToolError, type ToolCall } from './toolCall';
 
 /** A list stops before the next reply could take it past this. */
@@ -47,7 +48,7 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
   const command = ['get', ...list, '--output=name'];
   const cost = source === 'context' ? await refuseIfLarge(list, command, call) : undefined;
 
-  const records: Json[] = [];
+  const receipt: ReceiptLine[] = [];
   const namespaces: string[] = [];
   let bytes = 0;
   let yourApiServer: string | undefined;
@@ -62,9 +63,9 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
     .run([...command, '--receipt=json', ...bounds], {
       onListed: (items) => namespaces.push(...items.map(namespaceText)),
       onServerCost: (sentence) => (yourApiServer = sentence),
-      onRecord: (record) => {
-        records.push(record);
-        if (record['type'] === 'request') bytes += Number(record['bytes']);
+      onReceipt: (line) => {
+        receipt.push(line);
+        if (line.type === 'request') bytes += line.bytes;
         return source === 'etcd' && bytes + replyBytes > MAX_LIST_BYTES
           ? failure(
               `stopped after ${bytesText(bytes)} from etcd, before the page was full. ${NARROW_IT}`,
@@ -75,9 +76,9 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
     .finally(() => call.offer(command));
 
   const names = output.split('\n').filter((name) => name !== '');
-  const requests = records.filter(({ type }) => type === 'request');
+  const requests = receipt.filter((line) => line.type === 'request');
   return {
-    receipt: records.find(({ type }) => type === 'total' || type === 'apiServer'),
+    receipt: receipt.find(({ type }) => type === 'total' || type === 'apiServer'),
     ...(yourApiServer !== undefined && { yourApiServer }),
     ...(requests.length > 0 && {
       etcdBytes: bytes,
@@ -114,9 +115,9 @@ function describeBytes(
 }
 
 /** Guesses the size of a list of Secrets from the one that was read, so that not every such list is refused. */
-function guessSecretBytes(explained: Json, keys: number | undefined): number | undefined {
-  const estimate = explained['estimate'] as { stored?: StoredKeys } | null | undefined;
-  const bytes = estimate?.stored?.oneSecretBytes;
+function guessSecretBytes({ cost, estimate }: ExplainAnswer): number | undefined {
+  const keys = cost?.etcd.keys?.likely;
+  const bytes = estimate?.stored.oneSecretBytes;
   return keys === undefined || bytes === undefined ? undefined : keys * bytes;
 }
 
@@ -130,19 +131,20 @@ async function refuseIfLarge(
   call: ToolCall,
 ): Promise<RequestCost | undefined> {
   const explain = ['explain', ...list, '--output=json'];
-  const explained = parsedJson(await call.run(explain, { isSizeCheck: true }));
-  const cost = explained['cost'] as RequestCost | undefined;
+  const { kind, document } = await call.report(explain, { isSizeCheck: true });
+  const [explained = {}] = kind === 'explain' ? document : [];
+  const { way, cost, answer } = explained;
 
   // A watch cache or an aggregated server answers without reading this etcd.
-  if (cost?.way === 'watchCache' || explained['way'] === 'otherServer') return cost;
+  if (cost?.way === 'watchCache' || way === 'otherServer') return cost;
 
-  const bytes = cost?.etcd.bytes?.likely ?? guessSecretBytes(explained, cost?.etcd.keys?.likely);
+  const bytes = cost?.etcd.bytes?.likely ?? guessSecretBytes(explained);
   if (bytes !== undefined && bytes <= MAX_LIST_BYTES) return cost;
 
   call.offer(command);
   const size = bytes === undefined ? 'an unknown amount' : `about ${bytesText(bytes)}`;
   throw new ToolError(
     `this list would read ${size} from etcd, and a tool may read ${mebibytes(MAX_LIST_BYTES)}. ${NARROW_IT}`,
-    { answer: explained['answer'] },
+    { answer },
   );
 }

@@ -7,10 +7,12 @@ import { keepSlashes, shellWord } from '#common/shell/shellWord';
 import type { McpPlan } from '../args/plan';
 import type { Context } from '../context';
 import { CliError, ExitCode, StoppedError, usageError } from '../exit';
+import type { ReceiptLine } from '../receipts/receiptJson';
+import type { CommandReport, ToolContext } from '../reports/handOver';
 import { makeStyle } from '../terminal/style';
 import { ToolLogin } from './toolLogin';
 
-export type RunApp = (argv: readonly string[], context: Context) => Promise<ExitCode>;
+export type RunApp = (argv: readonly string[], context: ToolContext) => Promise<ExitCode>;
 
 /** May skip a message that soon follows another, unless it is a login's prompt. */
 export type SendProgress = (text: string, options?: { readonly isPrompt?: boolean }) => void;
@@ -26,12 +28,17 @@ interface Setting {
 
 interface RunOptions extends Pick<Context, 'isSizeCheck' | 'onListed' | 'onServerCost'> {
   readonly input?: string;
-  /** Gets each record of a receipt. An error that it returns ends the command. */
-  readonly onRecord?: (record: Readonly<Record<string, unknown>>) => CliError | undefined;
+  /** Gets each line of a receipt. An error that it returns ends the command. */
+  readonly onReceipt?: (line: ReceiptLine) => CliError | undefined;
   /** The command gets no variables that name a cluster. */
   readonly isOffline?: boolean;
-  /** As `lint` does if it finds errors. Any error is then one of the messages. */
-  readonly mayFailWithOutput?: boolean;
+}
+
+interface Ending {
+  readonly code: ExitCode;
+  readonly output: string;
+  readonly report: CommandReport | undefined;
+  readonly error: string | undefined;
 }
 
 export class ToolError extends CliError {
@@ -76,8 +83,28 @@ export class ToolCall {
     return { messages: [...new Set(this.messages)], command };
   }
 
-  /** Returns its standard output. Rejects with `CliError`. */
+  /** Runs a command, and returns its standard output. Rejects with `CliError`. */
   async run(argv: readonly string[], options: RunOptions = {}): Promise<string> {
+    const { code, output, error } = await this.runToEnd(argv, options);
+    if (code !== ExitCode.done) throw this.failure(error);
+    return output;
+  }
+
+  /** Runs a command, and returns its report. Rejects with `CliError` if there is none. */
+  async report(argv: readonly string[], options: RunOptions = {}): Promise<CommandReport> {
+    const { report, error } = await this.runToEnd(argv, options);
+    if (report === undefined) throw this.failure(error);
+
+    // A command can fail after its report, as `audit` does for a log that is cut off.
+    if (error !== undefined) this.messages.push(error);
+    return report;
+  }
+
+  private failure(error = 'the command failed'): ToolError {
+    return new ToolError(this.login.explain(error));
+  }
+
+  private async runToEnd(argv: readonly string[], options: RunOptions): Promise<Ending> {
     const { context, runApp, signal, onProgress } = this.setting;
     this.argv = argv;
     const stop = new AbortController();
@@ -86,12 +113,13 @@ export class ToolCall {
 
     signal.addEventListener('abort', interrupt);
     const output: string[] = [];
-    const line = (text: string): void => {
-      if (!text.startsWith('{"type":')) this.messages.push(text);
-      else {
-        const error = options.onRecord?.(JSON.parse(text) as Record<string, unknown>);
-        if (error !== undefined) stop.abort(error);
-      }
+    let report: CommandReport | undefined;
+    let error: string | undefined;
+    const line = (text: string): void => void this.messages.push(text);
+
+    const onReceipt = (receiptLine: ReceiptLine): void => {
+      const reasonToStop = options.onReceipt?.(receiptLine);
+      if (reasonToStop !== undefined) stop.abort(reasonToStop);
     };
 
     const write = (text: string): Promise<void> => {
@@ -112,6 +140,9 @@ export class ToolCall {
       isSizeCheck: options.isSizeCheck,
       onListed: options.onListed,
       onServerCost: options.onServerCost,
+      onReceipt,
+      onReport: (given) => (report = given),
+      onError: (text) => (error = text),
       readFile: context.readFile,
       rows: { ...plain, write },
       notes: { ...plain, line, login: this.login, status, clearStatus: () => undefined },
@@ -130,11 +161,7 @@ export class ToolCall {
       confinement: { mayEnter: (folder) => this.roots.some((root) => isBelow(root, folder)) },
     });
     signal.removeEventListener('abort', interrupt);
-    const text = output.join('');
-    if (code === ExitCode.done || (options.mayFailWithOutput === true && text !== '')) return text;
-
-    // A command prints its error last.
-    throw new ToolError(this.login.explain(this.messages.pop() ?? 'the command failed'));
+    return { code, output: output.join(''), report, error };
   }
 
   /** Resolves links. A relative path starts at the first root that has it. Rejects with `CliError`. */

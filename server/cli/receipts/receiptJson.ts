@@ -2,17 +2,18 @@
 import type { RequestRecord } from '#engine/store/interfaces';
 import { requestToJson, totalToJson } from '#engine/store/receipt/receiptForm';
 import type { CommandTotal } from '#engine/lists/totals';
-import { compactJson } from '#engine/kube/print/json';
 
 export { jsonKey } from '#engine/store/receipt/receiptForm';
 
-export function requestJson(record: RequestRecord): string {
-  return compactJson({ type: 'request', ...requestToJson(record, exact) });
-}
+export const requestLine = (record: RequestRecord) =>
+  ({ type: 'request', ...requestToJson(record, exact) }) as const;
 
-export function totalJson(total: CommandTotal): string {
-  return compactJson({ type: 'total', ...totalToJson(total, exact) });
-}
+export const totalLine = (total: CommandTotal) =>
+  ({ type: 'total', ...totalToJson(total, exact) }) as const;
+
+/** One line of a receipt. On a context, the only line has the type `apiServer`. */
+export type ReceiptLine =
+  ReturnType<typeof requestLine> | ReturnType<typeof totalLine> | { readonly type: 'apiServer' };
 
 /** Keeps an int64 as a bigint, so that the JSON encoder writes all its digits. */
 const exact = (value: bigint): bigint => value;

@@ -6,7 +6,8 @@ import { totalToJson } from '#engine/store/receipt/receiptForm';
 import type { ReceiptForm } from '../args/plan';
 import { closedByReader, note, throttledStatus, type Context } from '../context';
 import { pageChart, type ChartPage } from './pageChart';
-import { requestJson, totalJson } from './receiptJson';
+import { printReceiptLine } from './printReceiptLine';
+import { requestLine, totalLine } from './receiptJson';
 import { receiptHeader, roundTripLine, runningText, remainingLine } from './receiptText';
 import type { CommandTotal, Totals } from '#engine/lists/totals';
 
@@ -50,6 +51,11 @@ export class Reporter {
     notes.clearStatus();
     if (total === undefined) return;
 
+    if (this.form === 'json') {
+      printReceiptLine(totalLine(total), this.context);
+      return;
+    }
+
     // Lines are still held back only if the list failed before any data arrived.
     if (this.pendingLines.length > 0 && total.error && total.error.code !== 'cancelled') return;
 
@@ -58,7 +64,7 @@ export class Reporter {
 
     this.flush();
     const lines = [...pageChart(this.pages, this.context), ...this.totalText(total, pages)];
-    const hasTable = isBrief ? total.returned > 0 : this.form === 'text';
+    const hasTable = !isBrief || total.returned > 0;
     if (hasTable && notes.isTTY && rows.isTTY && lines.length > 0) notes.line('');
     for (const line of lines) notes.line(line);
     if (!total.error) for (const text of this.failures.values()) note(this.context, text);
@@ -93,10 +99,12 @@ export class Reporter {
       if (!record.sample) this.listBytes += record.bytes;
       this.isSingleKey = record.endKey === undefined;
       if (this.form === 'brief') this.keep(record);
-      else this.pendingLines.push(this.line(record));
+      else if (this.form === 'text') this.pendingLines.push(this.line(record));
+      else if (!closedByReader(this.context.signal))
+        printReceiptLine(requestLine(record), this.context);
 
       // As text, a failure before any data waits: if the list fails too, its error says it all.
-      if (this.form === 'json' || this.bytes > 0 || record.error === undefined) this.flush();
+      if (this.bytes > 0 || record.error === undefined) this.flush();
     }
   }
 
@@ -122,8 +130,6 @@ export class Reporter {
   }
 
   private line(record: RequestRecord): string {
-    if (this.form === 'json') return requestJson(record);
-
     const { style, notes } = this.context;
     const columns = notes.isTTY ? notes.columns : undefined;
     const line = roundTripLine(record, this.matched, style, columns);
@@ -134,7 +140,6 @@ export class Reporter {
   }
 
   private totalText(total: CommandTotal, pages: number): string[] {
-    if (this.form === 'json') return [totalJson(total)];
     if (total.requests === 0 && total.servedBy === undefined) return [];
 
     const list = { limit: this.isSingleKey ? 0 : this.limit, lists: pages, bytes: this.listBytes };

@@ -9,7 +9,6 @@ import {
   type ServerCost,
   type UnknownCost,
 } from '#engine/sources/apiServer/serverCost';
-import { compactJson } from '#engine/kube/print/json';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ListOutcome } from '#engine/lists/run';
 import type { CommandError } from '#engine/lists/totals';
@@ -20,6 +19,7 @@ import type { OpenList, ServerCounters } from '#engine/sources/source';
 import type { GetPlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { pageChart } from './pageChart';
+import { printReceiptLine } from './printReceiptLine';
 import { remainingLine } from './receiptText';
 import type { UserServer } from './userServer';
 
@@ -135,8 +135,8 @@ export class ServerReceipt {
 
   private printJson(counters: ServerCounters, rows: number, rest: object): void {
     const measured = { bytes: this.bytes, durationMs: Number(this.durationMs.toFixed(3)) };
-    const line = { type: 'apiServer', requests: counters.requests(), rows, ...measured, ...rest };
-    this.context.notes.line(compactJson(line));
+    const figures = { requests: counters.requests(), rows, ...measured, ...rest };
+    printReceiptLine({ type: 'apiServer', ...figures }, this.context);
   }
 }
 

@@ -16,6 +16,7 @@ import { note, type Context } from '../context';
 import { usageError } from '../exit';
 import { paragraphText } from '../explain/explainOutput';
 import { STDIN } from '../files/readText';
+import { handOver } from '../reports/handOver';
 import { commandLine } from '../terminal/shell';
 import { HEAD_BYTES, isPipe } from './inputs';
 import { QUERY_FILE } from './pastedText';
@@ -48,8 +49,9 @@ export async function routeExplain(
   const file = stream || cleaned ? STDIN : path;
   if (found.kind === 'senders') {
     const answer = withoutWebTokens(describeSenders(found.senders));
-    const json = JSON.stringify([{ answer, basis: 'measured' }], null, 4);
-    await context.rows.write(`${output === 'json' ? json : answer}\n`);
+    const document = [{ answer, basis: 'measured' }];
+    await context.rows.write(`${output === 'json' ? JSON.stringify(document, null, 4) : answer}\n`);
+    handOver(context, () => ({ kind: 'explain', document }));
     return { context };
   }
 

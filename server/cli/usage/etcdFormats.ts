@@ -35,7 +35,12 @@ export function usageCsv(report: EtcdUsage): string {
   return csvText(CSV_COLUMNS, rows);
 }
 
-export function usageJson(measured: EtcdUsage): string {
+export const usageJson = (measured: EtcdUsage): string =>
+  `${indentedJson(usageDocument(measured))}\n`;
+
+export type UsageDocument = ReturnType<typeof usageDocument>;
+
+export function usageDocument(measured: EtcdUsage) {
   const { isExact, total, resources, otherKeys, databases, cost, backup } = measured;
   const figures = (usage: Usage) => ({
     objects: usage.keys,
@@ -46,7 +51,7 @@ export function usageJson(measured: EtcdUsage): string {
     historyBytes: usage.historyBytes ?? null,
   });
   const causes = causesJson(measured);
-  const report = {
+  return {
     exact: isExact && describeReadGaps(measured).length === 0,
     total: figures(total),
     resources: resources.map((usage) => ({
@@ -68,7 +73,6 @@ export function usageJson(measured: EtcdUsage): string {
     ...sentencesJson(etcdReport(measured, { top: undefined }), causes.notes),
     read: cost,
   };
-  return `${indentedJson(report)}\n`;
 }
 
 /** The part of `usage -o json` that says what fills etcd, and what to do. Unknown values are null. */

@@ -12,11 +12,16 @@ export function serverUsageCsv({ rows }: ServerUsage): string {
   return csvText(['resource', 'objects', 'bytes'], cells);
 }
 
-export function serverUsageJson(usage: ServerUsage, now: number): string {
+export const serverUsageJson = (usage: ServerUsage, now: number): string =>
+  `${indentedJson(serverUsageDocument(usage, now))}\n`;
+
+export type ServerUsageDocument = ReturnType<typeof serverUsageDocument>;
+
+export function serverUsageDocument(usage: ServerUsage, now: number) {
   const { rows, scrapedAt = NaN } = usage;
   const { sentences, remarks, findings } = judgeServer(usage);
   const notes = serverNotes(usage, now);
-  const report = {
+  return {
     exact: false,
     verdict: { cause: 'unknown', sentences: [...sentences, ...remarks] },
     findings: findings.map(findingJson),
@@ -54,5 +59,4 @@ export function serverUsageJson(usage: ServerUsage, now: number): string {
     notes,
     ...sentencesJson(serverReport(usage, { top: undefined, now }), notes),
   };
-  return `${indentedJson(report)}\n`;
 }

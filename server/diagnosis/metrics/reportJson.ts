@@ -5,11 +5,16 @@ import type { ResourceRow } from './resourceRows';
 import { ratio } from './verdict';
 import type { CacheRow, EtcdRow, MetricsReport } from './reportModel';
 
-export function reportJson(report: MetricsReport): string {
+export const reportJson = (report: MetricsReport): string =>
+  `${JSON.stringify(metricsDocument(report), null, 2)}\n`;
+
+export type MetricsDocument = ReturnType<typeof metricsDocument>;
+
+export function metricsDocument(report: MetricsReport) {
   const { servers, span, seconds, sort, etcd, cache, left, notes, kept, others } = report;
   const { status, blindSpots, verdict, period, health } = report;
   const { coverage, newerServer } = describeServers(report);
-  const document = {
+  return {
     status,
     health,
     blindSpots,
@@ -39,7 +44,6 @@ export function reportJson(report: MetricsReport): string {
     notes,
     footnotes: [...newerServer, ...coverage],
   };
-  return `${JSON.stringify(document, null, 2)}\n`;
 }
 
 function withServerIfAny<T extends { readonly server: string }>({ server, ...rest }: T) {

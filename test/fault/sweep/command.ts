@@ -78,7 +78,9 @@ export async function callTool(
     onProgress: () => undefined,
     findRoots: () => Promise.resolve(options.roots ?? []),
   });
-  const lines = (value: object): string => `${JSON.stringify(value, null, 1)}\n`;
+  const withoutBigints = (_: string, value: unknown) =>
+    typeof value === 'bigint' ? Number(value) : value;
+  const lines = (value: object): string => `${JSON.stringify(value, withoutBigints, 1)}\n`;
   try {
     const result = await TOOLS[name].run(input, call);
     return { code: 0, answer: lines(result), messages: lines(call.footer()) };

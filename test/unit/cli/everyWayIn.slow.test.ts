@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
+import { resultText } from '#cli/mcp/resultText';
 import { ToolCall } from '#cli/mcp/toolCall';
 import { TOOLS } from '#cli/mcp/tools';
 import { verbatimText } from '#common/sourceText/mappedText';
@@ -48,7 +49,7 @@ async function callTool(name: keyof typeof TOOLS, input: Record<string, unknown>
     findRoots: () => Promise.resolve([]),
   });
   const answer = await TOOLS[name].run(input, call).catch(String);
-  return JSON.stringify([answer, call.footer()]).replaceAll('\\"', '"');
+  return resultText({ answer, ...call.footer() }, {}).replaceAll('\\"', '"');
 }
 
 const FLAGS = {

@@ -1,14 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { jsonKey, requestJson, totalJson } from '#cli/receipts/receiptJson';
+import { jsonKey, requestLine, totalLine } from '#cli/receipts/receiptJson';
 import { receiptHeader, roundTripLine } from '#cli/receipts/receiptText';
 import { Reporter } from '#cli/receipts/reporter';
 import { textWidth } from '#common/text/width';
-import { Totals } from '#engine/lists/totals';
+import { compactJson } from '#engine/kube/print/json';
+import { Totals, type CommandTotal } from '#engine/lists/totals';
 import { makeStyle } from '#cli/terminal/style';
 import { StoppedError } from '#cli/exit';
 import { utf8 } from '#common/cluster/bytes';
 import type { RequestRecord, TotalRecord } from '#engine/store/interfaces';
 import { keptContext } from './support';
+
+const requestJson = (record: RequestRecord) => compactJson(requestLine(record));
+const totalJson = (record: CommandTotal) => compactJson(totalLine(record));
 
 const request: RequestRecord = {
   n: 1,

@@ -1,6 +1,7 @@
 /** What the tools say beyond their commands. */
 import { describe, expect, it } from 'vitest';
-import { briefAudit } from '#cli/mcp/briefReports';
+import { briefReport } from '#cli/mcp/briefReports';
+import type { CommandReport } from '#cli/reports/handOver';
 import { useFolder } from '#test/processes/inProcess';
 import { askTool } from './ask';
 import type { Question } from './questions';
@@ -75,8 +76,9 @@ it('audit gives the times of an episode only if it has several', () => {
   ];
   const repeated = { rank: 2, times: [first, second] };
 
-  const { episodes } = briefAudit({ total: {}, episodes: [repeated, { rank: 1, times: [first] }] });
-  expect(episodes).toEqual([{ rank: 1 }, repeated]);
+  const document = { total: {}, callers: [], episodes: [repeated, { rank: 1, times: [first] }] };
+  const answer = briefReport({ kind: 'audit', document } as unknown as CommandReport);
+  expect(answer).toHaveProperty('episodes', [{ rank: 1 }, repeated]);
 });
 
 it('explain offers a command that reads standard input for a long paste', async () => {

@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { briefUsage } from '#cli/mcp/briefReports';
+import { briefReport } from '#cli/mcp/briefReports';
 import { resultText } from '#cli/mcp/resultText';
+import type { CommandReport } from '#cli/reports/handOver';
 
-const answerOf = (resources: object[]): unknown =>
-  JSON.parse(resultText(briefUsage({ resources }), {}));
+function answerOf(resources: object[]): unknown {
+  const report = { kind: 'usage', document: { resources } } as CommandReport;
+  return JSON.parse(resultText(briefReport(report), {}));
+}
 
 describe("MCP's usage", () => {
   const events = { resource: 'events', objects: 90_000, bytes: null };

@@ -11,7 +11,7 @@ useFolder(writeFiles());
 
 const WHAT_TO_DO = [
   "Add the fact to the command's JSON, as a new field: MCP then passes it on, and fields.ts must list it.",
-  'If only MCP lacks it, look at DROPPED in server/cli/mcp/briefReports.ts and ROWS in resultText.ts.',
+  'If only MCP lacks it, look at what server/cli/mcp/briefReports.ts drops, and at ROWS in resultText.ts.',
   'If it is no warning, note or remedy, or must stay in the terminal, say why in droppedFacts.ts.',
 ].join('\n');
 
