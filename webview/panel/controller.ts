@@ -116,6 +116,7 @@ export class Controller {
   private refreshAfterChange(state: PanelState, previous: PanelState): void {
     const isOther = state.connectionNumber !== previous.connectionNumber;
     const { resource, namespace } = previous.query;
+    if (previous.run && !state.run) this.watcher.stop();
     if (isOther) this.selectors.cancel();
     if (isOther) this.checks.request(state.query, true);
     if (isOther || state.query.resource !== resource || state.query.namespace !== namespace)
@@ -429,7 +430,7 @@ export class Controller {
     if (runs !== this.runs) return;
 
     this.store.dispatch({ type: 'counting', on: false });
-    if (!this.requireConnection() || reportOtherConnection(this.store)) return;
+    if (!this.requireConnection() || reportOtherConnection(this.store, run)) return;
 
     if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
       const text = readsRest(run.query, rest, !run.served);

@@ -17,8 +17,8 @@ export async function attempt<T>(store: Store, action: () => Promise<T>): Promis
 }
 
 /** Shows an error and returns true if the rows came from another connection. */
-export function reportOtherConnection(store: Store): boolean {
-  const { run, status } = store.state;
+export function reportOtherConnection(store: Store, run = store.state.run): boolean {
+  const { status } = store.state;
   if (!run || !isElsewhere(run, status)) return false;
 
   const sentence = otherConnectionText(run, nameOf(status));

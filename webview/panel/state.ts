@@ -22,6 +22,7 @@ import {
   clusterKey,
   continuedRun,
   freshRun,
+  isOfOtherSource,
   isRunning,
   pastRun,
   type Continuation,
@@ -265,7 +266,8 @@ function afterStart(state: PanelState, given: PanelStart): PanelState {
   const trouble = isCut ? interrupted : null;
   const intended = afterChoice(state.intended, start.status);
   const connection = withConnection(state, start);
-  return { ...state, ...start, ...query, ...connection, intended, trouble, ready: true };
+  const kept = withoutOtherRun(state, start.status);
+  return { ...kept, ...start, ...query, ...connection, intended, trouble, ready: true };
 }
 
 function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelState {
@@ -384,13 +386,24 @@ const afterChoice = (
 ): IntendedSource | null =>
   intended?.by === 'history' && status.state === 'connected' ? null : unmet(intended, status);
 
-/** Applies a new status, and drops the suggestions that came from another cluster. */
-function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
+/** Clears a run of another source than the open one, so that its figures are not taken for this one's. A pin stays. */
+function withoutOtherRun(state: PanelState, status: ConnectionStatus): PanelState {
+  const { run, tab, token } = state;
+  if (!run || !isOfOtherSource(run, status)) return state;
+
+  // The first steps are under Results. A tab with the user's own token or query stays open.
+  const hasOwnInput = hidesRun(state) || (tab === 'token' && token.text !== '');
+  return { ...state, run: null, watch: noWatch, tab: hasOwnInput ? tab : 'rows' };
+}
+
+/** Applies a new status, and drops the run and the suggestions that came from another cluster. */
+function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
   const isConnected = status.state === 'connected';
   const same =
     isConnected &&
-    state.status.state === 'connected' &&
-    status.connectionNumber === state.status.connectionNumber;
+    before.status.state === 'connected' &&
+    status.connectionNumber === before.status.connectionNumber;
+  const state = same ? before : withoutOtherRun(before, status);
   const stored = same
     ? {}
     : {

@@ -207,21 +207,18 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await focused.innerText()).toBe(entry);
   });
 
-  it('refuses to continue or open rows from another connection', async () => {
+  it('refuses to continue or open rows from an earlier connection', async () => {
     await open();
     await panel.run();
     await says('100 rows · more may follow');
-    panel.host.notify('status', data.connected('staging'));
-    await says('100 rows · more may follow · from prod');
+    panel.host.notify('status', data.connected('prod', false, 1));
+    await says('100 rows · more may follow · from an earlier connection');
     for (const name of ['Next page', 'Fetch all pages']) {
       expect(await panel.button(name).isDisabled()).toBe(true);
     }
     await panel.page.locator('.grid-body .row .cell.name').first().click();
-    await says('These rows are from "prod". Run again to list from "staging".');
+    await says(/^These rows are from/);
     expect(panel.host.called('openObject')).toEqual([]);
-    panel.host.notify('status', data.connected('prod', false, 1));
-    await says('100 rows · more may follow · from an earlier connection');
-    expect(await panel.button('Next page').isDisabled()).toBe(true);
     await panel.run();
     await says('100 rows · more may follow');
     await panel.button('Next page').click();

@@ -88,6 +88,18 @@ describe.skipIf(noBrowser)('a new user', () => {
     expect(await panel.button(LINK).count()).toBe(0);
   });
 
+  it('gets List Pods again after the demo', async () => {
+    await open();
+    await panel.host.tell('status', data.connected('demo', true));
+    await panel.button('List Pods').click();
+    await footerSays(panel, '2 rows');
+    await panel.button('Why?').click();
+    await panel.host.tell('status', inShop);
+    await panel.button('List Pods').click();
+    await footerSays(panel, '40 rows');
+    expect(lastQuery()).toMatchObject({ namespace: 'shop', labelSelector: '' });
+  });
+
   it('sees the current context first, and second after using another connection', async () => {
     await open();
     const rest = ['Try the demo cluster', 'New etcd connection…', 'Other ways to connect…'];

@@ -379,13 +379,19 @@ export type RunningRun = Run & { readonly phase: 'running' | 'stopping' };
 
 /**
  * Whether another connection is open than the one that this run asked: behind the same name there may
- * be another etcd by now. A run of the history knows only its source, and an older one only the name.
+ * be another etcd by now. A run of the history knows only its source.
  */
 export function isElsewhere(run: Run, status: ConnectionStatus): boolean {
   if (status.state !== 'connected') return false;
 
-  const { connection, connectionNumber, source } = run;
+  const { connectionNumber } = run;
   if (connectionNumber !== null) return status.connectionNumber !== connectionNumber;
+  return isOfOtherSource(run, status);
+}
+
+/** Whether another source is open than the one that this run read. A reconnect opens the same source. */
+export function isOfOtherSource({ connection, source }: Run, status: ConnectionStatus): boolean {
+  if (status.state !== 'connected') return false;
   if (source) return !sameSource(source, status.source);
 
   // An entry without a source is older than contexts and snapshots.

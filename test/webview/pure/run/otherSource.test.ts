@@ -1,0 +1,63 @@
+/** What becomes of the shown run when the connection changes. */
+import { expect, it } from 'vitest';
+import type { ConnectionStatus } from '#protocol/connections/status';
+import type { PanelState } from '../../../../webview/panel/panelState';
+import { emptyQuery } from '../../../../webview/panel/query/query';
+import { savedState } from '../../../../webview/panel/savedState';
+import { initialState, reduce, type Message } from '../../../../webview/panel/state';
+import * as data from '../../support/data';
+import { onContext, servedDone } from '../../support/served';
+
+const after = (state: PanelState, ...messages: Message[]): PanelState =>
+  messages.reduce(reduce, state);
+const status = (next: ConnectionStatus): Message => ({ type: 'status', status: next });
+
+const start = { listId: 'l', at: 1, follow: false, cause: 'fresh', continueToken: '' } as const;
+const listed = after(
+  initialState(),
+  { type: 'started', start: data.start(onContext('prod')) },
+  { type: 'run', query: emptyQuery, ...start },
+  { type: 'done', listId: 'l', done: servedDone() },
+);
+
+it('clears the run when another source opens, even one of the same name', () => {
+  expect(after(listed, status(onContext('staging'))).run).toBeNull();
+  expect(after(listed, status(data.connected('prod'))).run).toBeNull();
+});
+
+it('keeps the run while nothing is connected, and after a reconnect', () => {
+  const again = { ...onContext('prod'), connectionNumber: 7 };
+  const state = after(listed, status({ state: 'disconnected' }), status(again));
+  expect(state.run).toBe(listed.run);
+});
+
+it('keeps the pinned run after a switch', () => {
+  const state = after(listed, { type: 'pin', isOn: true }, status(onContext('staging')));
+  expect(state).toMatchObject({ run: null, pinned: { returned: 100 } });
+});
+
+it.each<[string, ConnectionStatus, boolean]>([
+  ['nothing', { state: 'disconnected' }, true],
+  ['its source', onContext('prod'), true],
+  ['another source', onContext('staging'), false],
+])('restores the run after a restart if %s is open', (_, open, isKept) => {
+  const state = after(initialState(savedState(listed)), {
+    type: 'started',
+    start: data.start(open),
+  });
+  expect(state.run !== null).toBe(isKept);
+});
+
+it('returns to the first steps under Results, unless the tab has input of its own', () => {
+  const tabAfter = (...messages: Message[]) =>
+    after(listed, ...messages, status(onContext('staging'))).tab;
+  const explain: Message = { type: 'tab', tab: 'explain' };
+  const token: Message = { type: 'tab', tab: 'token' };
+  const withToken = { ...listed, token: { ...listed.token, text: 'eyJ2' } };
+
+  expect(tabAfter({ type: 'tab', tab: 'roundTrips' })).toBe('rows');
+  expect(tabAfter(explain)).toBe('rows');
+  expect(tabAfter(token)).toBe('rows');
+  expect(tabAfter(explain, { type: 'edit', patch: { resource: 'nodes' } })).toBe('explain');
+  expect(after(withToken, token, status(onContext('staging'))).tab).toBe('token');
+});
