@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { withParents } from '#common/files/localPath';
+import { defaultPath, readPath, searchPath } from '#common/process/searchPath';
 import type { Context, Environment } from '../context';
 
 export class GitError extends Error {
@@ -27,14 +28,16 @@ export function runGit(
   { env, signal }: Context,
   { input = '', maxBytes = Infinity } = {},
 ): Promise<Buffer> {
-  // A repository must not choose a program: Windows looks in `cwd` first, and fsmonitor names one.
+  const [program] = searchPath('git', readPath(env) ?? defaultPath()).files;
+  if (program === undefined) return Promise.reject(new GitError('git was not found', 'ENOENT'));
+
+  // A repository must not choose a program, and fsmonitor names one.
   const all = ['-C', folder, '-c', 'core.fsmonitor=false', ...args];
-  const cwd = dirname(process.execPath);
-  const options = { env: environment(env, folder), signal, cwd, maxBuffer: maxBytes };
+  const options = { env: environment(env, folder), signal, maxBuffer: maxBytes };
 
   return new Promise((resolve, reject) => {
     const git = execFile(
-      'git',
+      program,
       all,
       { ...options, encoding: 'buffer' },
       (error, stdout, stderr) => {

@@ -1,7 +1,8 @@
 /** Finds the chart of a file, and the user's Helm. */
-import { accessSync, constants, lstatSync, readlinkSync, realpathSync, statSync } from 'node:fs';
-import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { lstatSync, readlinkSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { isBelow } from '#common/files/localPath';
+import { readPath, searchPath } from '#common/process/searchPath';
 import { ChartError, type ChartRequest } from './model';
 
 const SHARE = /^(?:\\|\/[\\/])/;
@@ -83,11 +84,7 @@ export function findHelm(
   checked: readonly string[],
   isWindows = process.platform === 'win32',
 ): string {
-  const [, path = ''] = Object.entries(env).find(([name]) => name.toUpperCase() === 'PATH') ?? [];
-  const found = path
-    .split(delimiter)
-    .map((folder) => join(folder.replaceAll('"', ''), isWindows ? 'helm.exe' : 'helm'))
-    .filter((file) => isAbsolute(file) && holds(() => isProgram(file)));
+  const found = searchPath('helm', readPath(env, isWindows) ?? '', isWindows).files;
   const helm = found.find((file) => !isWindows || !checked.some((at) => isBelow(at, file)));
   if (helm !== undefined) return helm;
 
@@ -96,11 +93,6 @@ export function findHelm(
       ? `${found[0]} is not run, since it lies inside the checked folder: move it, or check a folder without it`
       : 'helm was not found: install it (https://helm.sh/docs/intro/install), or add its folder to PATH',
   );
-}
-
-function isProgram(file: string): boolean {
-  accessSync(file, constants.X_OK);
-  return statSync(file).isFile();
 }
 
 /** Runs a test on the file system, and returns false if it throws. */

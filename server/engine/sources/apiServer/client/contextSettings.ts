@@ -12,7 +12,7 @@ import { environmentProxy } from './environmentProxy';
 import { NeedsKubectlError } from './errors';
 import type { Entry, Kubeconfig } from './kubeconfig';
 import { AvoidableKubectlError } from './kubectlFallback';
-import type { ProgramEnvironment } from './runProgram';
+import type { ProgramEnvironment } from '#common/process/searchPath';
 
 const text = v.nullish(v.string(), '');
 const flag = v.nullish(v.boolean(), false);

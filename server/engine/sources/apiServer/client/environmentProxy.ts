@@ -1,6 +1,6 @@
 /** Reads HTTPS_PROXY, HTTP_PROXY and NO_PROXY as kubectl does. Upstream: Go's `httpproxy`. */
 import { BlockList, isIP } from 'node:net';
-import type { ProgramEnvironment } from './runProgram';
+import type { ProgramEnvironment } from '#common/process/searchPath';
 
 const LOCAL = ['127.0.0.0/8', '::1'];
 

@@ -9,7 +9,7 @@ import { cellText } from '#common/text/escape';
 import { lineOfOffset, parseYamlData, YamlDataError } from '#engine/kube/decode/yamlData';
 import { KubeconfigFileError, MissingContextError, NeedsKubectlError } from './errors';
 import type { KubectlOptions } from './kubectl';
-import type { ProgramEnvironment } from './runProgram';
+import type { ProgramEnvironment } from '#common/process/searchPath';
 
 export type KubeconfigSource = Pick<KubectlOptions, 'env' | 'signal' | 'kubeconfig'>;
 

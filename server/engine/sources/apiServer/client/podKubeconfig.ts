@@ -4,7 +4,7 @@ import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import type { Kubeconfig, KubeconfigSource } from './kubeconfig';
 import { kubectlCurrentContext } from './kubectl';
-import type { ProgramEnvironment } from './runProgram';
+import type { ProgramEnvironment } from '#common/process/searchPath';
 
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 

@@ -10,10 +10,9 @@ import { addAbortSignal, type Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { cellText } from '#common/text/escape';
 import { ProgramStartError, type ClusterError } from './errors';
-import { findPrograms, notFound, type ProgramEnvironment } from './findProgram';
+import type { ProgramEnvironment } from '#common/process/searchPath';
+import { findPrograms, notFound } from './findProgram';
 import { stderrMasker } from './maskStderr';
-
-export type { ProgramEnvironment };
 
 export interface ProgramOptions {
   readonly env: ProgramEnvironment;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { contextSettings } from '#engine/sources/apiServer/client/contextSettings';
-import type { ProgramEnvironment } from '#engine/sources/apiServer/client/runProgram';
+import type { ProgramEnvironment } from '#common/process/searchPath';
 
 function settings(cluster: object, env: ProgramEnvironment) {
   const only = (name: string, fields: object) =>
