@@ -69,7 +69,8 @@ export async function runGet(plan: GetPlan, outer: Context): Promise<void> {
   for (const text of warnings) warn(context, text);
 
   // Only --verbose says why one page has no count of the rest.
-  const asked = plan.verbose ? plan.request : { ...plan.request, toEnd: true };
+  const toEnd = plan.request.toEnd || !plan.verbose;
+  const asked = { ...plan.request, toEnd, watch: plan.watch !== undefined };
 
   // A script reads the JSON receipt from standard error, but an assistant needs the advice too.
   const isForScript = plan.receipt === 'json' && context.confinement === undefined;

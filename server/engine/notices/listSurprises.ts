@@ -4,7 +4,14 @@ import { UNCOUNTED_REST } from '#common/text/laterPages';
 import { findResource } from '#engine/kube/resources/resources';
 import type { ListRequest } from '#engine/lists/request';
 
-type List = Pick<ListRequest, 'resource' | FilterName | 'limit' | 'toEnd'>;
+type Paging = 'limit' | 'toEnd' | 'resourceVersion' | 'resourceVersionMatch';
+
+interface List extends Pick<ListRequest, 'resource' | FilterName | Paging> {
+  readonly continueToken?: string;
+  /** What a request to explain has in place of `continueToken`. */
+  readonly from?: { readonly kind: 'beginning' | 'token' | 'tokenOf' };
+  readonly watch?: boolean;
+}
 
 /** Warns of options that may not do what the user expects. `words` are those of the list's command, if it has one. */
 export function listSurprises(list: List, words: readonly string[] = []): string[] {
@@ -17,6 +24,7 @@ export function listSurprises(list: List, words: readonly string[] = []): string
   }
 
   if (limit > 0n && !toEnd && appliedFilters(list).length > 0) lines.push(UNCOUNTED_REST);
+  if (pinsRevision(list)) lines.push(pinnedRevisionLine(list, words));
   const isPods = findResource(resource)?.resource.resource === 'pods';
   if (isPods && /(?:^|,)status\.phase==?Running(?:,|$)/.test(fieldSelector))
     lines.push(
@@ -25,4 +33,18 @@ export function listSurprises(list: List, words: readonly string[] = []): string
   if (isPods && /(?:^|,)status\.phase!=Running(?:,|$)/.test(fieldSelector))
     lines.push('status.phase!=Running misses Pods in CrashLoopBackOff whose phase is Running');
   return lines;
+}
+
+/** Whether the API server reads a version as `Exact` only because the list has a limit. */
+function pinsRevision(list: List): boolean {
+  const { limit, resourceVersion, resourceVersionMatch, continueToken = '', from, watch } = list;
+  const hasToken = continueToken !== '' || (from !== undefined && from.kind !== 'beginning');
+  if (watch === true || hasToken) return false;
+  return limit > 0n && /^[1-9]\d*$/.test(resourceVersion) && resourceVersionMatch === '';
+}
+
+function pinnedRevisionLine({ resourceVersion }: List, words: readonly string[]): string {
+  const hasFlag = words.some((word) => word.startsWith('--resource-version'));
+  const match = hasFlag ? '--resource-version-match' : 'resourceVersionMatch';
+  return `with a limit, resourceVersion=${resourceVersion} means exactly that revision, so no later change shows. For newer data add ${match}=NotOlderThan`;
 }

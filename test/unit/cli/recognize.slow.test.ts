@@ -232,7 +232,8 @@ describe('surprises', () => {
 
   it('says nothing about a list to the end with other selectors', () => {
     const selectors = { labelSelector: 'a=b', fieldSelector: 'status.phase!=Failed' };
-    const list = { resource: 'pods', ...selectors, limit: 500n, toEnd: true };
+    const version = { resourceVersion: '', resourceVersionMatch: '' };
+    const list = { resource: 'pods', ...selectors, ...version, limit: 500n, toEnd: true };
     expect(listSurprises(list, ['-l', 'a=b', '--limit=5'])).toEqual([]);
   });
 });
