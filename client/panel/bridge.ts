@@ -19,8 +19,11 @@ import { MAX_PASTE_LENGTH } from '#protocol/queries/queryFiles';
 import type { QueryClient, QueryToExplain } from '#protocol/queries/queryToExplain';
 import type { TokenToInspect } from '#protocol/messages/token';
 import { sameQuery } from '#protocol/queries/sameQuery';
+import { hasWebToken } from '#common/secrets/webTokens';
 import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import { explainTyped } from '#diagnosis/errorLines/explainTyped';
+import { findLastRequest } from '#diagnosis/errorLines/lastRequest';
+import { findLastToken } from '#diagnosis/errorLines/lastToken';
 import type { Connections } from '../connections/connections';
 import type { Memory } from '../common/memory';
 import { disposeAll, type Subscription } from '../common/emitter';
@@ -236,6 +239,8 @@ export class Bridge {
           errors: paragraphsOf(paste),
           typedErrors: paragraphsOf(explainTyped(text, paste)),
           mayHaveToken: tokenIn(text),
+          lastToken: hasWebToken(text) ? undefined : findLastToken(text),
+          lastRequest: findLastRequest(text),
         });
       },
       openPage: async ({ command }) => {

@@ -160,8 +160,8 @@ const NO_LIST_WORD = /^\w[\w./-]*!?=|^HTTP\/\d/;
 const RBAC_OBJECT = /^(?:cluster)?role(?:binding)?s?(?:\.rbac[\w.]*)?\//i;
 /** So may the name in `RESOURCE.GROUP/NAME`. The prefix of a label's key rarely has three dots. */
 const QUALIFIED_OBJECT = /^[\w-]+(?:\.[\w-]+){3,}\/[^/!,]+$/;
-/** Kubernetes uses this domain for labels, and `k8s.io` for its API groups. */
-const KUBERNETES_LABEL = /^[\w.-]+\.kubernetes\.io\//;
+/** Kubernetes and Flux have labels in these domains, and no objects whose names may contain `=`. */
+const KNOWN_LABEL = /^[\w.-]+\.(?:kubernetes|fluxcd)\.io\//;
 const TOKEN = /^eyJ[^.]+$/;
 
 /** Decides whether the words name a file, are a text to explain, or ask for a list. */
@@ -189,7 +189,7 @@ function parseSubject(
   const isFile = canRead?.(first) ? looksLikeFile || others.length === 0 : isSurelyFile();
   if (first === '-' || (isFile && !isList)) return { kind: 'file', file: first, names: others };
 
-  const isQualified = QUALIFIED_OBJECT.test(first) && !KUBERNETES_LABEL.test(first);
+  const isQualified = QUALIFIED_OBJECT.test(first) && !KNOWN_LABEL.test(first);
   const isObject = RBAC_OBJECT.test(first) || isQualified;
   const isNoListWord = NO_LIST_WORD.test(first) && !isObject;
 

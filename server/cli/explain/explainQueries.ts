@@ -1,6 +1,7 @@
 /** Explains the queries of `explain`: the one in the arguments, or those of a file. */
 import { maskMessage, maskSecrets } from '#common/secrets/maskSecrets';
 import { contains } from '#common/sourceText/span';
+import { lowerFirst } from '#common/text/sentences';
 import { mapInTurns } from '#common/time/turns';
 import { findResource } from '#engine/kube/resources/resources';
 import { isPrefix, type ListRequest } from '#engine/lists/request';
@@ -13,6 +14,7 @@ import {
 import { withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
 import { paragraphsOf, type ExplainedPaste } from '#diagnosis/errorLines/explainErrors';
 import { explainTyped } from '#diagnosis/errorLines/explainTyped';
+import { findLastRequest, type LastRequest } from '#diagnosis/errorLines/lastRequest';
 import { pasteEvidence } from '#explain/facts/evidence';
 import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
 import { explain } from '#explain/answer/explain';
@@ -100,6 +102,12 @@ function spelledOutIfAlone(text: string): string {
   return recognizeText(otherLines, 0).kind === 'unknown' ? spelled : text;
 }
 
+/** The last path of a request in a text, unless another reader knows the text. */
+function requestOfUnknownText(text: string): LastRequest | undefined {
+  const last = findLastRequest(text);
+  return last && recognizeText(text, 0).kind === 'unknown' ? last : undefined;
+}
+
 /** Finds and explains the requests and errors in the input. Contacts a server only once there is something to explain. */
 export async function explainQueries(
   plan: ExplainPlan,
@@ -161,14 +169,20 @@ export async function explainQueries(
     return explainRequest(listOfWords(words), words);
   }
 
-  const typed = isPaste ? findQueryText(given, paste.errors.length > 0) : given;
+  const barePath =
+    isPaste && !isExplained
+      ? await interruptible(() => requestOfUnknownText(given), context.signal, given.length)
+      : undefined;
+  const typed =
+    barePath?.query ?? (isPaste ? findQueryText(given, paste.errors.length > 0) : given);
 
   // Of several logged requests, the model explains the one whose figures come first.
   const isLogged = plan.cost.kind !== 'given' && (!startsLikeQuery(typed) || /^\s*\{/.test(typed));
   const { text, isOwn } = (isLogged ? paste.request : undefined) ?? { text: typed, isOwn: false };
 
   // A syntax error quotes its line, and an assistant must not get the lines of just any file.
-  const isQuery = !isPaste || (startsLikeQuery(text) && (file === STDIN || !context.confinement));
+  const mayQuote = barePath === undefined && (file === STDIN || !context.confinement);
+  const isQuery = !isPaste || (mayQuote && startsLikeQuery(text));
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
   const namespace =
     plan.namespace ??
@@ -226,7 +240,8 @@ export async function explainQueries(
             ? query.request && findUnknownWord(query.request.resource, plan)
             : undefined,
           wayOut: query.sent && adviseRefusedField(requestFromQuery(query.sent, ''), context),
-          mayHaveFailed: isPaste && !isExplained && mayHaveFailed(query, text),
+          mayHaveFailed:
+            isPaste && !isExplained && (barePath !== undefined || mayHaveFailed(query, text)),
         });
       }
 
@@ -247,6 +262,7 @@ export async function explainQueries(
   if (explainers.length === 0 && !isExplained) throw unknownText(given);
   if (explainers.length === 0) return { queries: [], paste };
 
+  for (const each of barePath?.notes ?? []) note(context, lowerFirst(each));
   const known = await inputs.facts(isPaste ? [pasteEvidence(given)] : []);
   return {
     queries: await mapInTurns(explainers, (explainer) => explainer(known), context),

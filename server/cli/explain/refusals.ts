@@ -52,7 +52,7 @@ const SELECTOR = new RegExp(`^${REQUIREMENT.source}(?:, ?${REQUIREMENT.source})*
 const LIST_OPTION = /^(?:resourceVersion=\d+|limit=\d+|watch=(?:true|1))$/;
 /** Any other `NAME=VALUE` may be a variable with a password. */
 const USUAL_LABEL =
-  /^(?:app|k8s-app|env|environment|tier|component|release|(?:[\w.-]+\.)?(?:kubernetes|k8s)\.io\/[\w.-]+)$/;
+  /^(?:app|k8s-app|env|environment|tier|component|release|(?:[\w.-]+\.)?(?:kubernetes|k8s|fluxcd)\.io\/[\w.-]+)$/;
 
 /** Puts a selector or an option of a list into a command with a resource. Undefined for any other text. */
 function adviseSelector(text: string): string | undefined {

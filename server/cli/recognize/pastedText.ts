@@ -61,11 +61,24 @@ export const isOtherCommand = (line: string): boolean =>
 /** `watch` and its flags, and the quote that may open its command. */
 const WATCH = /^watch(?: +(?:(?:-n|--interval) [\d.]+|-[\w=.-]+))* +(?:(["'])(.*)\1$)?/;
 
+const API_PATH = /^(?:api\/v1|apis\/[\w.-]+\/v\d\w*)\/([a-z][a-z\d-]*)(?:[/?\s]|$)/;
+/** A compiler adds the line and the column. */
+const GO_FILE = /^[^\s?]*\.go(?::\d+)*:?(?:\s|$)/;
+
+/** Whether the line is an API path that lacks its first slash. Go projects have folders such as `api/v1` too. */
+function isPathWithoutSlash(line: string): boolean {
+  const [, resource] = API_PATH.exec(line) ?? [];
+  if (resource === undefined) return false;
+
+  // An object's name may end in `.go`.
+  return !GO_FILE.test(line) || findResource(resource) !== undefined;
+}
+
 /** Writes the first line of a query as a query file needs it, if people shorten it in a usual way. */
 export function spelledOut(text: string): string {
   return text.replace(/^.*/, (typed) => {
     const line = typed.trim().replace(PROMPT, '');
-    if (/^(?:api\/v1|apis\/[\w.-]+\/v\d\w*)\/[a-z]/.test(line)) return `/${line}`;
+    if (isPathWithoutSlash(line)) return `/${line}`;
 
     const [, verb, words = '', resource = ''] = /^(get|LIST) +(([^\s/]+).*)/.exec(line) ?? [];
     if (mayBeListName(resource) && verb === 'LIST') return `list ${words}`;

@@ -3,6 +3,7 @@ import { addAbortSignal, Readable } from 'node:stream';
 import { decodeText, whyNotText } from '#common/files/decodedText';
 import { cellText } from '#common/text/escape';
 import { thousands } from '#common/text/numbers';
+import { lowerFirst } from '#common/text/sentences';
 import { lineWidth } from '#common/text/wrapText';
 import { readPieces } from '#common/files/smallFile';
 import { sum } from '#common/collections/sum';
@@ -77,6 +78,7 @@ export async function routeExplain(
   if (verbose && found.kind !== 'token' && found.kind !== 'manifest') words.push('--verbose');
   if (text.length <= MAX_PASTE_LENGTH)
     await leadWith(leadingParagraphs(text, found), output, context);
+  if (found.kind === 'token') for (const each of found.notes) note(context, lowerFirst(each));
   const { what } = READERS[found.kind];
   note(context, `the input has ${what}, so this runs: ${commandLine(words, context.invocation)}`);
 

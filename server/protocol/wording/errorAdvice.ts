@@ -14,6 +14,9 @@ export interface TextFindings {
   /** `errors`, or else those of a status or a part of an error. Show them only if the user asked to explain the text. */
   readonly typedErrors?: readonly ErrorAdvice[];
   readonly mayHaveToken: boolean;
+  /** Of a log: its last token, and its last path as a query. `notes` are sentences about the others. */
+  readonly lastToken?: { readonly token: string; readonly notes: readonly string[] } | undefined;
+  readonly lastRequest?: { readonly query: string; readonly notes: readonly string[] } | undefined;
 }
 
 /** The page that does the job of each `etcd-list` command. Links in advice run only these. */

@@ -1,6 +1,8 @@
 /** Reads what is left of a continue token that a log line or a terminal cut off. */
 
 export interface CutToken {
+  /** The number of characters that are left. */
+  readonly length: number;
   /** Empty unless all its digits are there. */
   readonly resourceVersion: string;
   /** The beginning of the page's last key, as far as it needs no JSON escape. */
@@ -26,5 +28,5 @@ export function readCutToken(text: string): CutToken | undefined {
   if (hasEnd || !HEAD.startsWith(json.slice(0, HEAD.length))) return undefined;
 
   const [, resourceVersion = '', key = '', end] = FIELDS.exec(json.slice(HEAD.length)) ?? [];
-  return { resourceVersion, key, isKeyWhole: end !== undefined };
+  return { length: text.length, resourceVersion, key, isKeyWhole: end !== undefined };
 }

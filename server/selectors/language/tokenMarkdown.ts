@@ -47,10 +47,10 @@ const LATEST = 'Such a token comes with 410 Gone: later pages may not match the 
 
 /** Says that the token is cut off, and what can still be read. */
 export function cutTokenMarkdown(
-  { resourceVersion, key, isKeyWhole }: CutToken,
+  { length, resourceVersion, key, isKeyWhole }: CutToken,
   context: Omit<TokenContext, 'remarks'>,
 ): string {
-  const sentence = 'This continue token is cut off.';
+  const sentence = `This continue token is cut off at ${length} characters.`;
   if (resourceVersion === '') return `${sentence} Its revision and start key are missing.`;
 
   const revision = revisionText(resourceVersion);

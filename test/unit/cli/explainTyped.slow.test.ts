@@ -56,6 +56,9 @@ describe('a number before a word', () => {
     '6443 refused',
     '1767225600 refused',
     '    502 gateway',
+    '     12 Running\n      3 Pending\n',
+    '  52000 Completed\r\n     71 Init:0/1\r\n',
+    '40 Ready\n2 Cordoned\n',
   ])('is no count of stored objects in %j', async (text) => {
     expect(await piped(text)).toMatchObject({ code: 2, stdout: '' });
   });
@@ -66,6 +69,9 @@ describe('a number before a word', () => {
     '71 kettles\n3 cups',
     '     71 kettles.shop\n      3 cups.shop',
     '71 Pod\n3 Secret',
+    '71 Kettle\n3 Cup',
+    '71 Secret\n3 Error',
+    '71 kettles\n3 ReadySet',
     '71 kettles.shop.internal',
     '71 masterleases\n3 services',
     '71 kettles.example.com',
@@ -202,6 +208,7 @@ describe('a selector without a resource', () => {
     ['disk.csi.example.com/zone!=a', 'explain pods -l '],
     ['disk.csi.example.com/zone=a,example.com/tier=db', 'explain pods -l '],
     ['disk.csi.example.com/zone=a,tier=db', 'explain pods -l '],
+    ['kustomize.toolkit.fluxcd.io/name=apps', 'explain pods -l '],
     ['failure-domain.beta.kubernetes.io/zone=a', 'explain pods -l '],
     ['limit=20', "explain '/api/v1/pods?limit=20'"],
     ['DB_PW=tinlid7', 'explain pods -l SELECTOR'],

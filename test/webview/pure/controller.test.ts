@@ -252,6 +252,30 @@ describe('explaining a text', () => {
     expect(store.state).toMatchObject({ pastedErrors: [error], trouble: null });
   });
 
+  it('opens the last token of a log, and says what else the log has', async () => {
+    const { store, host, controller, explain } = await started();
+    const inspect = vi.spyOn(controller.inspector, 'inspect').mockReturnValue();
+    const lastToken = { token: 'second', notes: ['This is the last.'] };
+    host.handlers.examineText = () =>
+      Promise.resolve({ errors: [], mayHaveToken: true, lastToken });
+    await explain('sent first, then second');
+    expect(inspect).toHaveBeenCalledWith({ text: 'second' });
+    expect(store.state.pastedErrors).toMatchObject([{ meaning: 'This is the last.' }]);
+  });
+
+  it('explains the last path of a log that is otherwise unknown', async () => {
+    const { store, host, explain } = await started();
+    const query = { ...emptyQuery, resource: 'secrets' };
+    const lastRequest = { query: 'GET /api/v1/secrets', notes: ['This is the last of 2.'] };
+    host.handlers.examineText = () =>
+      Promise.resolve({ errors: [], mayHaveToken: false, lastRequest });
+    host.handlers.pastedRequest = ({ text }) =>
+      Promise.resolve(text === lastRequest.query ? { query } : { problem: 'Unknown.' });
+    await explain('calling /api/v1/pods\ncalling /api/v1/secrets');
+    expect(store.state).toMatchObject({ query, tab: 'explain', trouble: null });
+    expect(store.state.pastedErrors).toMatchObject([{ meaning: 'This is the last of 2.' }]);
+  });
+
   it('names the commands that answer a question', async () => {
     const { store, explain } = await started();
     await explain('why is it slow');

@@ -4,6 +4,7 @@ import type { ListQuery } from '#protocol/model';
 import { MAX_PASTE_LENGTH } from '#protocol/queries/queryFiles';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { QueryClient } from '#protocol/queries/queryToExplain';
+import type { TextFindings } from '#protocol/wording/errorAdvice';
 import type { Controller } from '../controller';
 import { attempt } from '../failures';
 import { emptyQuery } from './query';
@@ -94,11 +95,23 @@ async function takeText(
 ): Promise<boolean> {
   const { store } = controller;
   const found = await rpc.call('examineText', { text });
-  const { mayHaveToken, typedErrors = found.errors } = found;
+  const { lastToken, lastRequest, typedErrors = found.errors } = found;
   const errors = isAsked ? typedErrors : found.errors;
   store.dispatch({ type: 'pastedErrors', errors });
   const isFlags = ONLY_FLAGS.test(text);
-  const pasted = await (isFlags ? readFlags(rpc, store.state.query, text) : readRequest(rpc, text));
+  let pasted = await (isFlags ? readFlags(rpc, store.state.query, text) : readRequest(rpc, text));
+  const showNotes = (notes: readonly string[] = []): void => {
+    const paragraphs = notes.map((meaning) => ({ summary: '', meaning, advice: '' }));
+    store.dispatch({ type: 'pastedErrors', errors: [...errors, ...paragraphs] });
+  };
+
+  // A log line may show only the path of its request.
+  const isUnknown = !('patch' in pasted) && errors.length === 0 && lastToken === undefined;
+  if (isUnknown && lastRequest && !isFlags && !COMMAND_LINE.test(text)) {
+    pasted = await readRequest(rpc, lastRequest.query);
+    if ('patch' in pasted) showNotes(lastRequest.notes);
+  }
+
   if ('patch' in pasted) {
     const { context, warnings } = pasted;
     const intended =
@@ -115,9 +128,11 @@ async function takeText(
     return true;
   }
 
-  const token = mayHaveToken ? await readToken(rpc, text) : '';
-  if (token !== '') controller.inspector.inspect({ text: token });
-  else if (errors.length === 0) {
+  const token = found.mayHaveToken ? await chooseToken(rpc, text, lastToken) : '';
+  if (token !== '') {
+    showNotes(lastToken?.notes);
+    controller.inspector.inspect({ text: token });
+  } else if (errors.length === 0) {
     const isRequest = isFlags || COMMAND_LINE.test(text) || API_PATH.test(text);
     const unknown = isAsked ? `${UNKNOWN_TEXT} ${WHAT_TO_TRY}` : UNKNOWN_TEXT;
     const sentence = isRequest ? `Cannot use the pasted text. ${pasted.problem}` : unknown;
@@ -132,6 +147,16 @@ function warnOfFlags({ store }: Controller, warnings: readonly string[]): void {
   const source = status.state === 'connected' ? ` The panel reads ${cellText(status.name)}.` : '';
   const sentence = warnings.join(' ') + source;
   store.dispatch({ type: 'trouble', failure: { code: 'badRequest', sentence } });
+}
+
+/** The last of a text's tokens. Only the language server can join one that is wrapped or has spaces. */
+async function chooseToken(
+  rpc: PanelClient,
+  text: string,
+  last: TextFindings['lastToken'],
+): Promise<string> {
+  if (last && last.notes.length > 0) return last.token;
+  return (await readToken(rpc, text)) || (last?.token ?? '');
 }
 
 /** Finds the continue token in a text; empty if it has none. Other base64 in a longer text may be a credential. */

@@ -1,6 +1,7 @@
 /** Diagnoses and restores continue tokens that were changed on their way through URLs, logs and terminals. */
 import { utf8 } from '#common/cluster/bytes';
 import { hasWebToken } from '#common/secrets/webTokens';
+import { cellText } from '#common/text/escape';
 import { decodeContinue } from '#engine/store/tokens/continueToken';
 import { readCutToken } from '../cutTokens';
 
@@ -38,9 +39,11 @@ export function tokenMistake(text: string): string | undefined {
   const cut = readCutToken(text.replace(/(?:\.{3}|…)$/, ''));
   if (cut === undefined) return undefined;
 
-  const revision =
-    Number(cut.resourceVersion) > 0 ? `, but shows revision ${cut.resourceVersion}` : '';
-  return `The token is cut off${revision}: copy it again from the list's metadata.`;
+  const facts: string[] = [];
+  if (Number(cut.resourceVersion) > 0) facts.push(`revision ${cut.resourceVersion}`);
+  if (cut.key !== '') facts.push(`a key that starts with "${cellText(cut.key)}"`);
+  const shows = facts.length > 0 ? `, but shows ${facts.join(' and ')}` : '';
+  return `The token is cut off at ${cut.length} characters${shows}: copy it again from the list's metadata.`;
 }
 
 /** Whether the text could be a token, but shows no sign of being one of kube-apiserver. */

@@ -352,6 +352,12 @@ describe('pasted errors', () => {
     expect(server.asked).toEqual([]);
   });
 
+  it('come with the last path of the text', async () => {
+    const { ask } = await setup(new FakeServer({}));
+    const found = await ask('examineText', { text: 'INF calling: /api/v1/pods?limit=5' });
+    expect(found).toMatchObject({ lastRequest: { query: 'GET /api/v1/pods?limit=5' } });
+  });
+
   it('have a status only among the typed errors', async () => {
     const { ask } = await setup(new FakeServer({}));
     const found = await ask('examineText', { text: '401' });

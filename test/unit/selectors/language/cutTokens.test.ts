@@ -21,13 +21,15 @@ it.each([
   [String.raw`${head}7,"start":"web/a\u00`, 'It continues after web/a… at revision 7.'],
   [String.raw`${head}7,"start":"web/a\u0000"`, 'It continues after web/a at revision 7.'],
 ])('shows what is left of %s', async (json, rest) => {
-  expect(await hover(`${encode(json)}...`)).toBe(`This continue token is cut off. ${rest}`);
+  const cut = encode(json);
+  const first = `This continue token is cut off at ${cut.length} characters.`;
+  expect(await hover(`${cut}...`)).toBe(`${first} ${rest}`);
 });
 
 it('never shows a wrong revision or key, wherever the token is cut', async () => {
   for (let length = 16; length < token.length; length++) {
     const text = (await hover(token.slice(0, length))) ?? '';
-    expect(text).toMatch(/^This continue token is cut off\./);
+    expect(text).toMatch(/^This continue token is cut off at /);
     expect(text).not.toMatch(/revision (?!84213|and)/);
     const key = /after (.*?)…? at/.exec(text)?.[1] ?? '';
     expect('web/café-1'.slice(0, key.length)).toBe(key);

@@ -97,7 +97,7 @@ list events --field-selector regarding.name=a
     ],
     [
       '--continue eyJ2IjoibWV0YS5rOHMu',
-      "The token is cut off: copy it again from the list's metadata.",
+      "The token is cut off at 20 characters: copy it again from the list's metadata.",
     ],
     [
       '--continue abcde',

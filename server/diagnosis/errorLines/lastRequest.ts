@@ -1,0 +1,54 @@
+/** Finds a request in a log of an unknown format, whose lines show only the request's path. */
+import { counted } from '#common/text/numbers';
+import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
+import type { NamedRequest } from '#diagnosis/audit/log/forms/pathRef';
+import { readEntries, unescapeQuotes } from './cleanPaste';
+import { findRequest } from './namedRequest';
+
+export interface LastRequest {
+  /** The request as a query, such as `GET /api/v1/pods?limit=500`. */
+  readonly query: string;
+  /** Sentences that say which request this is. Empty if the text has only one. */
+  readonly notes: readonly string[];
+}
+
+/** The last request of a text that reads objects. A request without a method counts as a GET. */
+export function findLastRequest(text: string): LastRequest | undefined {
+  const lines = [...readEntries(text)].flatMap((entry) => entry.lines);
+  const requests = lines.flatMap((line) => requestOfLine(unescapeQuotes(line)) ?? []);
+  const last = requests.findLast(readsObjects);
+  if (last === undefined) return undefined;
+
+  const query = `GET ${withoutPunctuation(last.uri)}`;
+  if (requests.length === 1) return { query, notes: [] };
+
+  const which = last === requests.at(-1) ? 'the last' : 'the last list, get or watch';
+  return { query, notes: [`This is ${which} of ${counted(requests.length, 'request')}.`] };
+}
+
+const RESOURCE_NAME = /^[a-z][a-z\d-]*$/;
+/** The end of a text in which the next slash continues a file's path or an import path. */
+const IN_PATH = /[\w.~@-]$/;
+/** The end of a text in which it continues a URL. */
+const IN_URL = /\bhttps?:\/\/[^\s"']*$/;
+
+/** Go projects have folders such as `pkg/apis/apps/v1`, so a path alone is no request. */
+function requestOfLine(line: string): NamedRequest | undefined {
+  const request = findRequest(line);
+  if (request?.objectRef === undefined) return undefined;
+
+  const before = line.slice(0, line.indexOf(request.uri));
+  if (IN_PATH.test(before) && !IN_URL.test(before)) return undefined;
+
+  // The group of a custom resource has a dot.
+  const { group, resource } = request.objectRef;
+  const isCustom = group.includes('.') && RESOURCE_NAME.test(resource);
+  return isCustom || findBuiltIn(request.objectRef) ? request : undefined;
+}
+
+const readsObjects = ({ verb, objectRef }: NamedRequest): boolean =>
+  ['list', 'get', 'watch'].includes(verb) && objectRef?.subresource === '';
+
+/** Drops what closes the sentence or the brackets around a URI. A selector may have parentheses of its own. */
+const withoutPunctuation = (uri: string): string =>
+  uri.replace(uri.includes('(') ? /[.,;:\]}>]{1,9}$/ : /[.,;:\]}>)]{1,9}$/, '');

@@ -1,0 +1,148 @@
+/** What `explain` answers to a program's own log, which has only tokens or paths. */
+import { describe, expect, it } from 'vitest';
+import { runCommand } from '#test/processes/inProcess';
+
+const piped = (...lines: string[]) =>
+  runCommand(['explain', '-'], { input: `${lines.join('\n')}\n` });
+
+const token = (revision: number, key: string): string =>
+  Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv: revision, start: `${key}\0` })).toString(
+    'base64url',
+  );
+const page = (text: string): string => `2026-05-01T09:00:00Z INFO next page ${text} done`;
+const cut = token(640, 'mill/spindle-with-a-very-long-name').slice(0, 80);
+
+describe('a log with several tokens', () => {
+  it('gets the last one decoded, and the others counted', async () => {
+    const keys = ['mill/a', 'mill/a', 'mill/b'];
+    const { code, stdout, stderr } = await piped(...keys.map((key) => page(token(640, key))));
+    expect([code, stdout]).toEqual([0, expect.stringContaining('mill/b')]);
+    expect(stderr).toContain('3 whole tokens (2 different), all of revision 640, so their pages');
+  });
+
+  it.each([
+    [640, 655, 'of revisions 640, 655. This'],
+    [-1, -1, 'of revision latest. This'],
+    [0, 640, '(2 different). This'],
+  ])('is no snapshot with the revisions %d and %d', async (first, second, words) => {
+    const { stderr } = await piped(page(token(first, 'a')), page(token(second, 'b')));
+    expect(stderr).toContain(words);
+  });
+
+  it('says that a client repeats one token', async () => {
+    const line = page(token(640, 'a'));
+    expect((await piped(line, line)).stderr).toContain('2 whole tokens, all the same.');
+  });
+
+  it('names the line, length and key of a token that is cut off', async () => {
+    const { code, stdout, stderr } = await piped(page(token(640, 'mill/a')), '', page(cut));
+    expect([code, stdout]).toEqual([0, expect.stringContaining('mill/a')]);
+    expect(stderr).toContain(
+      'line 3 has a token that is cut off at 80 characters. Its key starts with mill/spindle-with',
+    );
+    expect(stderr).not.toContain('whole token');
+  });
+
+  it('shows the last cut token if none is whole', async () => {
+    const { stderr } = await piped(page(cut.slice(0, 40)), page(cut));
+    expect(stderr).toContain('2 tokens, all cut off');
+    expect(stderr).toContain(
+      'cut off at 80 characters, but shows revision 640 and a key that starts with "mill/spindle-with',
+    );
+  });
+
+  it('says that it read only the start of a large log', async () => {
+    const filler = Array.from({ length: 1100 }, () => 'waiting '.repeat(125));
+    const { stderr } = await piped(`next ${token(640, 'a')}`, ...filler);
+    expect(stderr).toContain('the last token in the first megabyte');
+  });
+});
+
+describe('a log line with only a path', () => {
+  it.each([
+    'INF calling: /api/v1/namespaces/mill/pods?limit=70',
+    'slow call (/api/v1/namespaces/mill/pods?limit=70).',
+    '{"msg":"calling","to":"/api/v1/namespaces/mill/pods?labelSelector=a\\u0026limit=70"}',
+    'INF calling: /apis/looms.example.com/v1/namespaces/mill/spindles?limit=70',
+  ])('is explained: %s', async (line) => {
+    const { code, stdout, stderr } = await piped(line);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/LIST .*mill.*limit[ =]70\b/)]);
+    expect(stderr).not.toContain('the last');
+  });
+
+  it('is the last of several', async () => {
+    const { stdout, stderr } = await piped('to /api/v1/pods', 'to /api/v1/secrets');
+    expect(stdout).toContain('LIST secrets');
+    expect(stderr).toContain('this is the last of 2 requests');
+  });
+
+  it.each(['sent POST /api/v1/namespaces/a/secrets', 'to /api/v1/namespaces/a/pods/b/log'])(
+    'is not %s',
+    async (line) => {
+      const { stdout, stderr } = await piped('to /api/v1/nodes', line);
+      expect(stdout).toContain('LIST nodes');
+      expect(stderr).toContain('the last list, get or watch of 2 requests');
+    },
+  );
+});
+
+it.each([
+  'INF calling: /api/v1/invoices?limit=70',
+  'INF calling: /apis/billing/v1/invoices',
+  'api/v1/spindle_types.go',
+  'api/v1/spindle_types.go:12:3: undefined: Loom',
+  'api/v1/internal/spindle.go:12:3: undefined: Loom',
+  'apis/looms.example.com/v1/types.go:4: syntax error',
+  'vet: /apis/looms.example.com/v1/types.go:4: syntax error',
+  'cannot find package example.com/mill/apis/looms.example.com/v1/util',
+])('finds no request in %s', async (text) => {
+  expect(await piped(text)).toMatchObject({ code: 2, stdout: '' });
+  expect(await runCommand(['explain', text])).toMatchObject({ code: 2, stdout: '' });
+});
+
+it.each(['api/v1/pods', 'apis/a.example.com/v1/looms?limit=1', 'api/v1/namespaces/a/secrets/b.go'])(
+  'still reads %s as a request',
+  async (text) => {
+    expect((await runCommand(['explain', text])).code).toBe(0);
+  },
+);
+
+describe('a limit with a resourceVersion', () => {
+  const NOTE = 'resourceVersion=7 means exactly that revision';
+  const notesOn = async (query: string): Promise<string> =>
+    (await runCommand(['explain', `/api/v1/pods?${query}`])).stderr;
+
+  it('gets a note, with the parameter or the flag to add', async () => {
+    expect(await notesOn('limit=5&resourceVersion=7')).toMatch(
+      new RegExp(`${NOTE}.* add resourceVersionMatch=NotOlderThan`),
+    );
+    const flags = ['--limit=5', '--resource-version=7', '--snapshot', 'samples/shop.db'];
+    expect((await runCommand(['get', 'pods', ...flags])).stderr).toMatch(
+      new RegExp(`${NOTE}.* add --resource-version-match=NotOlderThan`),
+    );
+  });
+
+  it.each([
+    'limit=5&resourceVersion=0',
+    'resourceVersion=7',
+    'limit=5&resourceVersion=7&resourceVersionMatch=Exact',
+    'limit=5&resourceVersion=7&watch=true',
+    `limit=5&resourceVersion=7&continue=${token(7, 'a')}`,
+  ])('gets none in %s', async (query) => {
+    expect(await notesOn(query)).not.toContain('means exactly');
+  });
+
+  it.each([['--revision=7'], ['--resource-version=7', '-w']])(
+    'gets none with %s',
+    async (...flags) => {
+      const { stderr } = await runCommand([
+        'get',
+        'pods',
+        ...flags,
+        '--snapshot',
+        'samples/shop.db',
+      ]);
+      expect(stderr).not.toContain('means exactly');
+    },
+  );
+});
