@@ -25,28 +25,29 @@ function packagesOf(file) {
 }
 
 /** Whether node_modules holds the versions of package-lock.json, by npm's own record of it. */
-function isInstalled() {
-  const installed = packagesOf('node_modules/.package-lock.json');
+function isInstalled(folder) {
+  const installed = packagesOf(join(folder, 'node_modules/.package-lock.json'));
   if (!installed) return false;
-  return Object.entries(packagesOf('package-lock.json')).every(
+  return Object.entries(packagesOf(join(folder, 'package-lock.json'))).every(
     ([path, { version, optional, devOptional }]) =>
       path === '' || optional || devOptional || installed[path]?.version === version,
   );
 }
 
-/** Leaves the process with a sentence when this fails. */
-export function ensureInstalled() {
+/** Installs the packages of a folder of the project, or leaves the process with a sentence. */
+export function ensureInstalled(folder = '.') {
   checkNode();
-  if (isInstalled()) return;
-  console.log('Installing the packages of package-lock.json (npm ci)');
+  if (isInstalled(folder)) return;
+  console.log(`Installing the packages of ${join(folder, 'package-lock.json')} (npm ci)`);
   const cli = process.env.npm_execpath;
   // Without `--ignore-scripts` npm would run `prepare`, which runs this file.
   // A global install from a Git URL, as pre-commit makes, passes its `--global` on to scripts.
   const args = ['ci', '--include=dev', '--ignore-scripts', '--global=false'];
   const own = cli?.endsWith('npm-cli.js');
+  const options = { cwd: join(root, folder), stdio: 'inherit' };
   const { status } = own
-    ? spawnSync(process.execPath, [cli, ...args], { cwd: root, stdio: 'inherit' })
-    : spawnSync('npm', args, { cwd: root, stdio: 'inherit', shell: process.platform === 'win32' });
+    ? spawnSync(process.execPath, [cli, ...args], options)
+    : spawnSync('npm', args, { ...options, shell: process.platform === 'win32' });
   if (status === 0) return;
   console.error('npm ci failed; its message stands above.');
   process.exit(1);

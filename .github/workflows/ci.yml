@@ -93,6 +93,7 @@ jobs:
           package-manager-cache: false
       # The bundled packages are devDependencies too, so `--omit=dev` would check nothing.
       - run: npm audit --include=dev
+      - run: npm audit --include=dev --prefix scripts/vsce
 
   systems:
     name: npm test on ${{ matrix.os }} with Node.js ${{ matrix.node }}

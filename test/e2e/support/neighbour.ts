@@ -36,7 +36,7 @@ function packed(dir: string): string {
   const out = join(root, 'build/e2e');
   mkdirSync(out, { recursive: true });
   const file = join(out, 'neighbour.vsix');
-  const vsce = join(root, 'node_modules/@vscode/vsce/vsce');
+  const vsce = join(root, 'scripts/vsce/run.mjs');
   const plain = ['--no-dependencies', '--allow-missing-repository', '--skip-license'];
   const args = [vsce, 'package', ...plain, '--out', file];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
