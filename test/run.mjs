@@ -15,8 +15,10 @@ const report = process.env.ETCD_LIST_REPORT || join(root, 'build', 'reports', 'q
 
 checkNodeForTests();
 
+const runsAll = process.argv.length === 2;
+
 // A file that is named runs even if it is slow.
-if (process.argv.length === 2) process.env.TEST_SIZE ??= 'quick';
+if (runsAll) process.env.TEST_SIZE ??= 'quick';
 
 const stopwatch = startStopwatch();
 const times = [];
@@ -28,7 +30,8 @@ async function timed(name, step) {
 }
 
 await timed('npm ci', ensureInstalled);
-await timed('build', ensureBuilt);
+// Otherwise the project `smoke` builds by itself, if one of its files is among those named.
+if (runsAll) await timed('build', ensureBuilt);
 mkdirSync(join(report, '..'), { recursive: true });
 rmSync(report, { force: true });
 await timed('tests', async () => {
