@@ -150,6 +150,15 @@ export interface ListRow {
   readonly lease?: string;
   /** For a search: the first field that has the text. */
   readonly foundIn?: string;
+  /** For a watch: the writers and fields of the object's latest changes, newest first. */
+  readonly changes?: readonly SeenChange[];
+}
+
+export interface SeenChange {
+  /** Such as `by tuner: spec.replicas`. */
+  readonly text: string;
+  /** How many changes had this text. */
+  readonly count: number;
 }
 
 /** What to call one object and several: `Pod`, `Pods`. */

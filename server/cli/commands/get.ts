@@ -25,6 +25,7 @@ import { isStoreError, isUnreadable } from '#engine/store/errors';
 import { ListFailedError } from '#engine/store/interfaces';
 import { isUnfiltered } from '#engine/store/items/predicate';
 import { totalToJson } from '#engine/store/receipt/receiptForm';
+import { LargeObjects } from '#engine/notices/largeObjects';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { tableFor } from '#serve/table';
 import { rangeAdvice } from '../args/etcdctlFlags';
@@ -42,6 +43,7 @@ import { withFormatNote } from '../notes/formatNote';
 import { withJqCommand } from '../notes/jqCommand';
 import { withMaskNote } from '../notes/maskNote';
 import { noticePrinter } from '../notes/notices';
+import { withSizeNote } from '../notes/sizeNote';
 import { showsLabels } from '../output/columns';
 import { FORMATS } from '../output/formats';
 import type { RowWriter } from '../output/rows';
@@ -182,6 +184,10 @@ export async function getInSession(
     if (!plan.showSecrets) writer = withMaskNote(writer, list.target, context);
     writer = withVolumeWarning(writer, plan, context);
   }
+
+  const hasSizes = asksFor !== 'metadata';
+  if (hasSizes && plan.receipt === 'text' && !plan.watch)
+    writer = withSizeNote(writer, new LargeObjects(source, list), context);
 
   writer = withFormatNote(writer, list.target, plan, context, formatNotes);
   const watch =
@@ -455,8 +461,13 @@ function noRowsText(outcome: PrintedList, listing: Listing): string {
   const listed = target.kind === 'values' ? values : target.name;
   const what = request.contains ? `${listed} with this text` : listed;
   if (outcome.serverCost?.cluster.otherEtcd !== undefined) return `this etcd has no ${what}`;
-  if (skipped === 0) return nothingFound(what, listing.source) + namespaceText(listing);
-  return `no ${what} that can be read: ${thousands(skipped)} left out`;
+  if (skipped > 0) return `no ${what} that can be read: ${thousands(skipped)} left out`;
+
+  // If a field selector dropped the objects, there would be nothing to count.
+  const isLabelMiss = isSelectorMiss(outcome, listing) && request.fieldSelector === '';
+  const canCount = isLabelMiss && !wantsTermCounts(listing);
+  const hint = canCount && listing.plan.receipt === 'text' ? ' (--verbose counts each term)' : '';
+  return nothingFound(what, listing.source) + namespaceText(listing) + hint;
 }
 
 /** Names the namespace of a query, which may be one that we assumed. `get` lists only one that the user names. */
@@ -505,24 +516,32 @@ function emptyPrefixAdvice({ request, options, keyPrefix }: PreparedList): strin
   return 'To list every key that starts with this prefix, also without the slash, use --prefix.';
 }
 
-/**
- * Prints why a label selector matched nothing. This reads more, so it is only for a person at a
- * terminal, and for a whole list of the present.
- */
-async function explainEmptyList(
-  { last, rows, skipped }: ListOutcome,
-  { source, list: { target }, plan: { request, receipt }, context }: Listing,
-): Promise<void> {
-  if (!context.rows.isTTY || !context.notes.isTTY || receipt === 'json') return;
-  if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '') return;
-  if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request)) return;
+/** Whether a whole list of the present is empty, and its label selector may be the cause. */
+function isSelectorMiss(outcome: PrintedList, { source, plan: { request } }: Listing): boolean {
+  const { last, rows, skipped, emptyRoot, serverCost } = outcome;
+  if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '')
+    return false;
+  if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request))
+    return false;
 
-  // With damage or another filter, the label selector may not be the cause.
-  if (source.snapshot?.damage !== undefined || findOtherFilter(request)) return;
+  // The objects are somewhere else, as another message says.
+  if (emptyRoot !== undefined || serverCost?.cluster.otherEtcd !== undefined) return false;
+  return source.snapshot?.damage === undefined && !findOtherFilter(request);
+}
 
+/** Counting reads more, so it is only for a person at a terminal, or on request. */
+const wantsTermCounts = ({ plan, context }: Listing): boolean =>
+  plan.receipt !== 'json' && (plan.verbose || (context.rows.isTTY && context.notes.isTTY));
+
+/** Prints why a label selector matched nothing. */
+async function explainEmptyList(outcome: PrintedList, listing: Listing): Promise<void> {
+  if (!isSelectorMiss(outcome, listing) || !wantsTermCounts(listing)) return;
+
+  const { source, list, plan, context } = listing;
   const { whyNothingFound } = await import('../notes/whyNothingFound');
-  for (const text of await whyNothingFound(source, target, request, context.signal))
-    note(context, text);
+  const why = await whyNothingFound(source, list.target, plan.request, context.signal);
+  for (const text of why.notes) note(atOnce(context), text);
+  for (const line of why.table ?? []) context.notes.line(`  ${line}`);
 }
 
 /** Drops the advice to skip unreadable objects where that is impossible. */

@@ -15,6 +15,7 @@ import {
   historyNotes,
   mayReplay,
   unsearchedText,
+  writerText,
   type Change,
   type History,
 } from '#protocol/reports/history';
@@ -41,7 +42,8 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
   const { request, limit = DEFAULT_CHANGES, deleted, diff, showSecrets } = plan;
   const { signal, notes, rows } = context;
   return withSession(plan, context, async ({ source }) => {
-    if (source.cannot.history !== undefined) throw usageError(source.cannot.history);
+    if (source.cannot.history !== undefined)
+      throw usageError(source.cannot.history + watchHint(plan, context));
 
     const list = await source
       .prepare(request, { signal, notice: noticePrinter(context) })
@@ -68,9 +70,9 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     const history = await readHistory(source, query, options).finally(() => notes.clearStatus());
     const { changes } = history;
     if (plan.output === 'json') {
-      await rows.write(
-        `${JSON.stringify({ ...history, snapshot: source.snapshot }, undefined, 2)}\n`,
-      );
+      const stated = changes.map(({ owner: _owner, ...change }) => change);
+      const report = { ...history, changes: stated, snapshot: source.snapshot };
+      await rows.write(`${JSON.stringify(report, undefined, 2)}\n`);
     } else if (changes.length === 0) {
       const hint =
         isOneKey && isPrefix(request) ? '; end a prefix with a slash, or use --prefix' : '';
@@ -90,6 +92,18 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     if (isOneKey && isPrefix(request)) await noteRefusedBelow(keys.key, source, context);
     printFooter(history, plan, context);
   });
+}
+
+/** A line with the watch that shows the same objects' coming changes. Empty for etcd keys, which a context lacks. */
+function watchHint({ request }: HistoryPlan, context: Context): string {
+  if (isPrefix(request)) return '';
+
+  const { resource, name, namespace, labelSelector } = request;
+  const words = ['get', resource];
+  if (name !== undefined) words.push(name);
+  if (namespace !== '') words.push('-n', namespace);
+  if (labelSelector !== '') words.push('-l', labelSelector);
+  return `\nFor changes from now on: ${sameSourceCommand([...words, '-w'], context)}`;
 }
 
 /** Prints a note if the user may not read below `key`. Tries only one key: a range would make etcd count them all. */
@@ -122,7 +136,8 @@ function tableText(changes: readonly Change[], plan: HistoryPlan, isOneKey: bool
     columns.set('LAST STATE AT', ({ before }) => before ?? '<compacted>');
   } else {
     columns.set('TIME', ({ time }) => time ?? '<unknown>');
-    columns.set('WRITER', ({ writer }) => writer ?? '<unknown>').set('FIELDS', fieldsText);
+    columns.set('WRITER', (each) => each.writer ?? (writerText(each) || '<unknown>'));
+    columns.set('FIELDS', fieldsText);
   }
 
   const cells = changes.map((each) => [...columns.values()].map((cell) => cellText(cell(each))));

@@ -1,7 +1,11 @@
 /** Says why the label selector of `get` matches nothing, from a sample of the stored labels. */
 import { verbatimText } from '#common/sourceText/mappedText';
+import { alignTable } from '#common/text/table';
+import { thousands } from '#common/text/numbers';
+import { FIELDS_IGNORED, TERM_HEADERS, termCells } from '#common/text/termText';
 import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
 import type { SelectorInfo } from '#selectors/language/model';
+import { countTerms, isAnsweredBySpelling } from '#selectors/language/stored/termCounts';
 import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
 import type { ListRequest } from '#engine/lists/request';
 import type { ListTarget } from '#engine/lists/targets/target';
@@ -10,19 +14,27 @@ import { readServedIndex } from '#engine/sources/sample/servedIndex';
 import { readStoredIndex } from '#engine/sources/sample/storedIndex';
 import type { Source } from '#engine/sources/source';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { formatCount } from '#engine/labelIndex/resourceNoun';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
 
 /** Listing more keys for a fair sample would cost etcd more than a hint is worth. */
-const SAMPLE = { objects: 1000, exactUpTo: 1000, listedKeys: 10_000 };
+const SAMPLE = { objects: 1000, exactUpTo: 5000, listedKeys: 10_000 };
 const MAX_WAIT_MS = 5000;
 const NO_LABELS = 'the stored labels could not be read, so the selector was not checked for typos';
 
-/** Says from a sample why a label selector matched nothing. Empty if there is nothing to say. Never rejects. */
+interface Explanation {
+  readonly notes: readonly string[];
+  /** The lines of a table that counts each term. */
+  readonly table?: readonly string[];
+}
+
+/** Says why a label selector matched nothing. Reads only the list's own namespace. Never rejects. */
 export async function whyNothingFound(
   source: Source,
   target: ListTarget,
-  { labelSelector, namespace }: ListRequest,
+  { labelSelector, fieldSelector, namespace }: ListRequest,
   signal: AbortSignal,
-): Promise<string[]> {
+): Promise<Explanation> {
   const index = await readIndex(source, {
     target,
     resource: indexedResource(target, target.namespaced ? namespace : '', source),
@@ -30,8 +42,8 @@ export async function whyNothingFound(
     signal: AbortSignal.any([signal, AbortSignal.timeout(MAX_WAIT_MS)]),
     onExamined: () => undefined,
   }).catch(() => undefined);
-  if (index === undefined) return signal.aborted ? [] : [NO_LABELS];
-  if (index.coverage.objects === 0) return [];
+  if (index === undefined) return { notes: signal.aborted ? [] : [NO_LABELS] };
+  if (index.coverage.total === 0) return { notes: [emptyRangeText(index)] };
 
   const { requirements, alternatives } = checkSelectorText('label', verbatimText(labelSelector, 0));
   const span = { start: 0, end: labelSelector.length };
@@ -45,11 +57,36 @@ export async function whyNothingFound(
     isComplete: true,
     emptyMeaning: 'all',
   };
-  return whyNoMatch(selector, index).map(({ message }) => message);
+  const reasons = whyNoMatch(selector, index);
+  const notes = reasons.map(({ message }) => message);
+  if (isAnsweredBySpelling(selector, reasons)) return { notes };
+  if (!index.isExact) return { notes: [...notes, sampleText(index)] };
+
+  const rows = countTerms(labelSelector, index).map(termCells);
+  if (rows.length === 0) return { notes };
+
+  if (fieldSelector !== '') notes.push(FIELDS_IGNORED);
+  return { notes, table: alignTable([TERM_HEADERS, ...rows], { isRight: (at) => at === 1 }) };
+}
+
+function emptyRangeText({ resource: { namespace, noun } }: LabelIndex): string {
+  const subject = namespace === undefined ? 'There are' : `The namespace ${namespace} has`;
+  return `${subject} no ${noun.plural} at all.`;
+}
+
+function sampleText({ coverage, resource }: LabelIndex): string {
+  const share = `${thousands(coverage.objects)} of ${formatCount(coverage.total, resource.noun)}`;
+  const canNarrow = resource.namespaced && resource.namespace === undefined;
+  return `Only ${share} were checked${canNarrow ? ': add -n NAME for counts' : ', so no term is counted'}.`;
 }
 
 function readIndex(source: Source, request: IndexRequest): Promise<LabelIndex> {
-  if (source.etcd) return readStoredIndex(source.etcd, request);
+  // Events change too often for a watch cache, and a large read of them always loads etcd.
+  const isCached = isCachedByDefault(request.target.groupResource);
+  if (source.etcd) {
+    const exactUpTo = isCached ? SAMPLE.exactUpTo : SAMPLE.objects;
+    return readStoredIndex(source.etcd, { ...request, size: { ...SAMPLE, exactUpTo } });
+  }
 
   const { signal } = request;
   return readServedIndex(
@@ -59,9 +96,9 @@ function readIndex(source: Source, request: IndexRequest): Promise<LabelIndex> {
         return store.getList(list.options, { signal });
       },
       byteBudget: source.byteBudget,
-      cachedUpTo: 0,
+      cachedUpTo: isCached ? SAMPLE.exactUpTo : 0,
       beginnings: () => Promise.resolve([]),
     },
-    { ...request, size: { ...SAMPLE, exactUpTo: Infinity } },
+    request,
   );
 }

@@ -10,13 +10,17 @@ import {
 import type { ListNotice } from '#engine/lists/notices';
 import type { ListEngine, PreparedList } from '#engine/lists/prepare';
 import { watchCostText } from '#protocol/wording/costText';
-import { catchUpText, replayCostText } from '#protocol/reports/history';
+import { catchUpText, fieldsText, replayCostText, writerText } from '#protocol/reports/history';
+import { packItem } from '#engine/sources/apiServer/servedItem';
+import { compareVersions } from '#engine/sources/history/compareStates';
+import { shownForm, type ShownForm } from '#engine/sources/shownForm';
 import type { Source } from '#engine/sources/source';
 import { parseRequestedVersion } from '#engine/store/options/resourceVersion';
 import type { GetPlan } from '../args/plan';
 import { closedByReader, note, warn, type Context } from '../context';
 import { describeError } from '../errors/describeError';
 import { noticePrinter } from '../notes/notices';
+import { FORMATS } from './formats';
 import type { PrintedItem, RowWriter } from './rows';
 import { SkippedObjects } from './unreadable';
 
@@ -25,13 +29,13 @@ const STATUS_INTERVAL_MS = 250;
 type RowsByKey = Map<string, PrintedItem>;
 
 export class WatchPrinter {
-  /** Kept to print what changed during a gap in the watch, as an informer does. */
+  /** Kept to name each change's fields, and to print what changed during a gap, as an informer does. */
   private rows: RowsByKey = new Map();
   private isAsking = false;
 
   constructor(
     private readonly writer: RowWriter,
-    private readonly plan: Pick<GetPlan, 'watch' | 'receipt'>,
+    private readonly plan: Pick<GetPlan, 'watch' | 'receipt' | 'output' | 'verbose'>,
     private readonly context: Context,
   ) {}
 
@@ -60,6 +64,7 @@ export class WatchPrinter {
     let cost: WatchCost = { read: 0, matched: 0, bytes: 0 };
     const costText = (): string => watchCostText(cost, source.cannot.receipt !== undefined);
     let state: FollowState | undefined;
+    const form = shownForm(source, list);
     let hasStarted = false;
     let answer: Promise<boolean> | undefined;
     let agreedUpTo = 0n;
@@ -82,10 +87,13 @@ export class WatchPrinter {
 
         return after < agreedUpTo;
       },
-      change: ({ type, item }) => {
+      change: async ({ type, item }) => {
+        const before = this.rows.get(latin1(item.key));
         if (type === 'DELETED') this.rows.delete(latin1(item.key));
         else addRows(this.rows, [item]);
-        return this.print([{ ...item, event: type }]);
+
+        await this.print([{ ...item, event: type }]);
+        if (type === 'MODIFIED' && before && this.namesFields) this.printFields(before, item, form);
       },
       rows: (items) => addRows(listed, items),
       state: async (next) => {
@@ -129,6 +137,27 @@ export class WatchPrinter {
     }
   }
 
+  /** Whether a line after each change names its writer and fields. Scripts get none unless they ask. */
+  private get namesFields(): boolean {
+    const { output, receipt, verbose } = this.plan;
+    const { shows } = FORMATS[output];
+
+    // For names, a context lists only metadata.
+    if (receipt === 'json' || shows === 'names') return false;
+    return verbose || (shows === 'table' && this.context.rows.isTTY && this.context.notes.isTTY);
+  }
+
+  private printFields(before: PrintedItem, after: PrintedItem, form: ShownForm): void {
+    const [older, newer] = [before.object.object, after.object.object];
+    if (older === undefined || newer === undefined) return;
+
+    const change = compareVersions(older.value, newer.value, { ...form, key: after.key });
+    const writer = writerText(change);
+    const origin = writer && `${change.writer === undefined ? ',' : ''} ${writer}`;
+    const { notes, style } = this.context;
+    notes.line(style.dim(`  ${after.modRevision}${origin}: ${fieldsText(change)}`));
+  }
+
   private async confirmReplay(revisions: number): Promise<boolean> {
     const { confirm, notes } = this.context;
     if (this.plan.watch?.yes === true) return true;
@@ -153,7 +182,7 @@ export class WatchPrinter {
 }
 
 function addRows(rows: RowsByKey, items: readonly PrintedItem[]): void {
-  for (const item of items) rows.set(latin1(item.key), item);
+  for (const item of items) rows.set(latin1(item.key), packItem(item));
 }
 
 function* differences(before: RowsByKey, after: RowsByKey): Generator<PrintedItem> {

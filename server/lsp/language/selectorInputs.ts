@@ -16,6 +16,7 @@ import {
   type KnownSelectableFields,
 } from '#selectors/language/selectors/selectableFields';
 import { isAboutMetadata } from '#selectors/language/stored/storedLabels';
+import { countTerms, isAnsweredBySpelling } from '#selectors/language/stored/termCounts';
 import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
 import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
 import {
@@ -144,7 +145,19 @@ async function checkMatches(
       emptyMeaning: 'all',
     };
     const diagnostics = whyNoMatch(selector, index, objects.compare([selector]));
-    return toProblems(diagnostics, field, query[field]);
+    const problems = toProblems(diagnostics, field, query[field]);
+    const [first] = problems;
+    if (
+      first &&
+      index &&
+      field === 'labelSelector' &&
+      !isAnsweredBySpelling(selector, diagnostics)
+    ) {
+      const terms = countTerms(query.labelSelector, index);
+      if (terms.length > 0) problems[0] = { ...first, terms };
+    }
+
+    return problems;
   });
 }
 

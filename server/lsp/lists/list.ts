@@ -5,6 +5,7 @@ import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { keyText } from '#engine/kube/print/keyText';
 import type { ListNotice } from '#engine/lists/notices';
+import { LargeObjects } from '#engine/notices/largeObjects';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { noticeText, type NoticeAdvice } from '#engine/notices/noticeText';
 import { PageEnds } from '#engine/lists/pageEnds';
@@ -171,10 +172,12 @@ async function list(
   const reportRows = rowReporter(progress, deps.clock);
   const startedAt = connection.clock.monotonic();
   const pageEnds = new PageEnds();
+  const largeObjects = new LargeObjects(connection.source, prepared);
   let isStreaming = false;
   const handlers: ListHandlers = {
     notice,
     rows: (items) => {
+      largeObjects.add(items);
       const readCells = columns && createCellReader(columns, clock.now());
       const send = (): Promise<void> =>
         events.rows(
@@ -237,6 +240,11 @@ async function list(
   // The panel's footer says why a page has no count of the rest.
   const surprises = failure ? [] : listSurprises({ ...request, toEnd: true });
   for (const text of surprises) events.notice(`Note: ${text}.`);
+
+  // Each press of Next page would add a note of its own.
+  const sizes = failure || (params.position && !follow) ? undefined : largeObjects.describe();
+  if (sizes) events.notice(`Note: ${params.position ? 'on the later pages, ' : ''}${sizes}.`);
+
   if (emptyRoot !== undefined) events.notice(emptyRootSentence(emptyRoot, connection.remedies));
   await events.drain();
   const moreUnreadable = outcome.skipped - unreadable.length;

@@ -4,6 +4,7 @@ import { delay } from '#common/time/clock';
 import { followList, type FollowHandlers, type FollowState } from '#engine/lists/followList';
 import type { StoredValue } from '#engine/lists/targets/target';
 import { noticeText } from '#engine/notices/noticeText';
+import { shownForm } from '#engine/sources/shownForm';
 import type { ListRow } from '#protocol/model';
 import type { WatchParams, WatchStep, WatchUpdate } from '#protocol/messages/watch';
 import type { ListItem } from '#engine/store/interfaces';
@@ -11,6 +12,7 @@ import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';
 import { badRequest, cancelled, failureOf } from '../failures';
 import type { Router } from '../router';
+import { ChangedObjects } from './changedObjects';
 import { withFoundIn } from './foundIn';
 import { noticeAdvice, type ListDeps } from './list';
 import { MAX_BATCH_ROWS } from './listEventSender';
@@ -87,12 +89,21 @@ async function follow(
       item,
       list,
     );
+  const changed = new ChangedObjects(shownForm(connection.source, list));
   const handlers: FollowHandlers = {
-    change: ({ type, item }) => pending.add({ kind: type, row: makeRow(item) }),
+    change: (change) => {
+      const changes = changed.add(change);
+      const row = { ...makeRow(change.item), ...(changes.length > 0 && { changes }) };
+      return pending.add({ kind: change.type, row });
+    },
     rows: async (items) => {
       for (const item of items) await pending.add({ kind: 'row', row: makeRow(item) });
     },
-    state: (state) => void pending.steps.push(toStep(state, connection)),
+    state: (state) => {
+      // After a gap, a kept version may not be the one before the next change.
+      if (state.kind === 'listing') changed.clear();
+      pending.steps.push(toStep(state, connection));
+    },
     cost: (cost) => void (pending.cost = cost),
     skipped: () => void (pending.skipped += 1),
     unsearched: (notice) =>

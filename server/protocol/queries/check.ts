@@ -1,4 +1,5 @@
 /** What the language server finds in a query while it is typed. */
+import type { TermCount } from '#common/text/termText';
 import type { Coverage, SelectorState } from '#common/text/coverageText';
 import { queryMembers } from '../model';
 import { flag, oneOf, record, text, whole, type TypeOf } from '../messages/schema';
@@ -34,6 +35,8 @@ export interface QueryProblem {
   readonly end: number;
   /** Best first. */
   readonly fixes?: readonly QueryFix[];
+  /** Only on the first problem of a label selector that matches nothing. */
+  readonly terms?: readonly TermCount[];
 }
 
 export interface CheckResult {

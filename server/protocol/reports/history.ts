@@ -13,7 +13,20 @@ export const MAX_UNASKED_REPLAY = 5000;
 export const MAX_REPLAYED = 50_000;
 const MAX_NAMED_FIELDS = 4;
 
-export interface Change {
+/** What a write changed, and who wrote it. It has no field's value. */
+export interface FieldChange {
+  readonly fields?: readonly string[];
+  /** The size of the new value, if it is neither text nor an object. */
+  readonly binaryBytes?: number;
+  /** Why the two states cannot be compared. */
+  readonly unknown?: 'compacted' | 'unreadable';
+  readonly writer?: string;
+  /** Only without a `writer`: the one manager that owns the changed fields. */
+  readonly owner?: string;
+  readonly time?: string;
+}
+
+export interface Change extends FieldChange {
   readonly revision: string;
   readonly type: 'created' | 'changed' | 'deleted';
   readonly key: string;
@@ -23,13 +36,6 @@ export interface Change {
   /** The revisions at which the two states can be read. */
   readonly before?: string;
   readonly after?: string;
-  readonly fields?: readonly string[];
-  /** The size of the new value, if it is neither text nor an object. */
-  readonly binaryBytes?: number;
-  /** Why the two states cannot be compared. */
-  readonly unknown?: 'compacted' | 'unreadable';
-  readonly writer?: string;
-  readonly time?: string;
   /** YAML without `managedFields`. Empty for a missing state. */
   readonly texts?: { readonly before: string; readonly after: string; readonly masked: boolean };
 }
@@ -65,7 +71,7 @@ export interface History {
   readonly cost: HistoryCost;
 }
 
-export function fieldsText({ fields, unknown, binaryBytes }: Change): string {
+export function fieldsText({ fields, unknown, binaryBytes }: FieldChange): string {
   if (unknown === 'compacted') return '(the state before is compacted)';
   if (unknown === 'unreadable') return '(encrypted or unreadable)';
   if (binaryBytes !== undefined && fields?.length !== 0)
@@ -75,6 +81,12 @@ export function fieldsText({ fields, unknown, binaryBytes }: Change): string {
   const named = cellText(fields.slice(0, MAX_NAMED_FIELDS).join(', ')) || '(same content)';
   const more = fields.length - MAX_NAMED_FIELDS;
   return more > 0 ? `${named} and ${thousands(more)} more` : named;
+}
+
+/** Names who made a change: `by tuner`, or with less evidence `owned by tuner`. Empty if nobody is known. */
+export function writerText({ writer, owner }: FieldChange): string {
+  if (writer !== undefined) return `by ${cellText(writer)}`;
+  return owner === undefined ? '' : `owned by ${cellText(owner)}`;
 }
 
 export const replayCostText = (revisions: number): string =>

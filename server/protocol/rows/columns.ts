@@ -166,7 +166,18 @@ const foundInColumn: GridColumn = {
 export const withFoundInColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
   columns.toSpliced(before.length, 0, foundInColumn);
 
-const commonColumns = [...allColumns(null), valueColumn, leaseColumn, foundInColumn];
+const changedColumn: GridColumn = {
+  id: 'changed',
+  title: 'CHANGED',
+  exportName: 'CHANGED',
+  isSearched: true,
+  copy: ({ changes }) => changes?.[0]?.text ?? '',
+};
+
+export const withChangedColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.toSpliced(before.length, 0, changedColumn);
+
+const commonColumns = [...allColumns(null), valueColumn, leaseColumn, foundInColumn, changedColumn];
 const searchedColumns = commonColumns.filter(({ isSearched }) => isSearched);
 
 /** The ascending order of the column with this ID, or of the resource's column at `cell`. */
@@ -185,7 +196,7 @@ export function searchedText(row: ListRow, withValues: boolean): string {
 }
 
 /** The columns that the user has asked for in another way than by the Columns menu. */
-export const askedColumns: readonly string[] = [valueColumn.id, foundInColumn.id];
+export const askedColumns: readonly string[] = [valueColumn.id, foundInColumn.id, changedColumn.id];
 
 export const isPlainValue = ({ value }: ListRow): boolean => value !== undefined;
 
@@ -200,17 +211,17 @@ const areEvents = (ids: readonly string[]): boolean => eventColumns.every((id) =
 /** Below this width, in pixels, a row has no room for READY beside STATUS. */
 const TWO_STATES_WIDTH = 400;
 
-/** The columns shown at any width: name, status, a search's field, and namespace or age. */
+/** The columns shown at any width: name, status, a search's or a change's field, and namespace or age. */
 function essentialColumns(wanted: readonly string[], width: number): readonly string[] {
   const asked = askedColumns.filter((id) => wanted.includes(id));
   if (areEvents(wanted)) return [...eventColumns, ...asked];
 
-  const isSearch = asked.includes(foundInColumn.id);
+  const hasField = asked.includes(foundInColumn.id) || asked.includes(changedColumn.id);
   const isWanted = (id: string): boolean => wanted.includes(id);
-  const known = states.filter(isWanted).slice(0, isSearch || width < TWO_STATES_WIDTH ? 1 : 2);
+  const known = states.filter(isWanted).slice(0, hasField || width < TWO_STATES_WIDTH ? 1 : 2);
   const status = known.length > 0 ? known : [wanted.find((id) => id.startsWith('='))];
   const last =
-    isSearch && width < TWO_STATES_WIDTH ? undefined : ['namespace', 'age'].find(isWanted);
+    hasField && width < TWO_STATES_WIDTH ? undefined : ['namespace', 'age'].find(isWanted);
   return ['name', ...asked, ...status, last].filter((id) => id !== undefined);
 }
 
@@ -225,7 +236,11 @@ export function wantedColumns(
   const saying = ({ copy }: GridColumn): boolean =>
     sample.length === 0 || sample.some((row) => hasValue(copy(row)));
   const usual = columns.filter((column) => ![...storageColumns, leaseColumn].includes(column));
-  const filled = usual.filter((column) => column.id === 'name' || saying(column));
+
+  // The sample is of the list, whose rows have no changes.
+  const filled = usual.filter(
+    (each) => each.id === 'name' || each === changedColumn || saying(each),
+  );
   const all = filled.map(({ id }) => id);
   const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
   const own = filled.filter(({ cell }) => cell !== undefined);
@@ -239,7 +254,12 @@ export function wantedColumns(
 }
 
 /** Pixels that a column takes at most before the others have their room. */
-const most: Readonly<Record<string, number>> = { name: 420, labels: 170, '=MESSAGE': 340 };
+const most: Readonly<Record<string, number>> = {
+  name: 420,
+  labels: 170,
+  '=MESSAGE': 340,
+  changed: 340,
+};
 const MAX_CELL_WIDTH = 260;
 const least = 44;
 const MIN_NAME_WIDTH = 120;
@@ -333,7 +353,7 @@ function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean
         each !== name && (each.column.cell !== undefined || askedColumns.includes(each.column.id)),
     )
     .sort((a, b) => b.width - a.width);
-  const growing = firstOf('value', '=MESSAGE', 'found-in', 'name');
+  const growing = firstOf('value', '=MESSAGE', 'found-in', 'changed', 'name');
   const lacking = Math.max(0, -left - (name ? Math.max(0, name.width - MIN_NAME_WIDTH) : 0));
   const spare = Math.max(0, left - (name ? needs(name.column) - name.width : 0));
   const widths = shown.map((each) => {

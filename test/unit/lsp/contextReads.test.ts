@@ -137,6 +137,16 @@ describe('a sample', () => {
     expect(await client.request('etcdList/checkMatches', asked)).toHaveLength(1);
   });
 
+  it('counts each term of a label selector without matches', async () => {
+    const { client } = await connect();
+    const asked = query({ labelSelector: 'app=cart,tier' });
+    const [problem] = await client.request('etcdList/checkMatches', asked);
+    expect(problem?.terms).toEqual([
+      { term: 'app=cart', matches: 0, values: [], moreValues: 0 },
+      { term: 'tier', matches: 3, values: [{ value: null, count: 3 }], moreValues: 0 },
+    ]);
+  });
+
   it('is taken for the total of a query of Pods, once the query is whole', async () => {
     const { look, lists } = await connect();
     await look('kubectl get pods -n other --field-selector sta');
@@ -171,8 +181,8 @@ describe('a sample', () => {
 });
 
 it.each([
-  [2000, true],
-  [2001, false],
+  [5000, true],
+  [5001, false],
 ])("get's typo hint finds a label of the last of %i Pods: %s", async (count, isFound) => {
   // A busy machine must not reach the hint's time limit.
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal);

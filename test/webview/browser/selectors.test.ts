@@ -278,6 +278,25 @@ describe.skipIf(noBrowser)('a selector input', () => {
     expect(host.called('checkMatches')).toHaveLength(1);
   });
 
+  it.each([
+    ['a whole list', {}, ['WITHOUT MATCH THEY HAVE', 'team=teal 1,204 <none> (1,204)']],
+    ['a search', { contains: 'needle' }, []],
+    ['a list of the past', { resourceVersion: '5' }, []],
+  ])('counts the terms only below an empty, whole list: %s', async (_, more, expected) => {
+    const { host } = await open();
+    const values = [{ value: null, count: 1204 }];
+    const terms = [{ term: 'team=teal', matches: 1204, values, moreValues: 0 }];
+    const problem = { severity: 'warning', message: 'No match.', start: 0, end: 9, terms } as const;
+    host.handlers.checkMatches = () => Promise.resolve([{ ...problem, field: 'labelSelector' }]);
+    host.list = (params, _emit, stopped) => data.onePercent(params, () => undefined, stopped);
+    const query = { ...defaultQuery, labelSelector: 'team=teal', ...more };
+    host.notify('runQuery', { handle: host.handle, query, follow: false });
+
+    await panel.says('No match.');
+    const rows = await panel.page.locator('.term-counts tr').allInnerTexts();
+    expect(rows.map((text) => text.replaceAll('\t', ' '))).toEqual(expected);
+  });
+
   it('drops the warning on another cluster', async () => {
     const { labels, host } = await open();
     await labels.fill('app=ngnix');

@@ -105,6 +105,26 @@ describe.skipIf(noBrowser)('Watch', () => {
     await pictures('watch');
   });
 
+  it("shows a row's last change in a column, and its earlier ones once it is selected", async () => {
+    await watch();
+    const header = panel.page.getByRole('columnheader', { name: 'CHANGED' });
+    expect(await header.count()).toBe(0);
+
+    const changes = [
+      { text: 'by restorer: spec.replicas', count: 12 },
+      { text: 'by <b>tuner: spec.replicas', count: 11 },
+    ];
+    await send({ kind: 'MODIFIED', row: data.row(12, { version: '99000', changes }) });
+    await header.waitFor();
+    await rowOf(12).getByRole('gridcell', { name: 'by restorer: spec.replicas' }).click();
+    await expect
+      .poll(() => panel.page.locator('.row-change').allInnerTexts())
+      .toEqual([
+        'Changed 12× by restorer: spec.replicas',
+        'Changed 11× by <b>tuner: spec.replicas',
+      ]);
+  });
+
   it('stays off if the user declines to read the other pages', async () => {
     await list(10_000_000);
     panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes: false });

@@ -2,6 +2,7 @@
 import { utf8 } from '#common/cluster/bytes';
 import type { TableRow } from '#engine/kube/columns/tableColumns';
 import { jsonMetadata } from '#engine/kube/decode/jsonMetadata';
+import { parseJsonObject } from '#engine/kube/decode/jsonText';
 import { compactJson } from '#engine/kube/print/json';
 import { textAt } from '#engine/lists/targets/jsonFields';
 import type { ListItem } from '#engine/store/interfaces';
@@ -19,7 +20,46 @@ export function servedItem(
   target: ListTarget,
   tableRow?: TableRow,
 ): ListItem<StoredValue> {
-  let bytes: Uint8Array | undefined;
+  const stored = servedValue(members, tableRow);
+  const { namespace, name } = stored.object.metadata;
+  return {
+    object: stored,
+    // Masking goes by the key, so it is the one that the object would have in etcd.
+    key: utf8(`${target.root}${target.path}/${target.namespaced ? `${namespace}/` : ''}${name}`),
+    modRevision: resourceVersionOf(members),
+    get size() {
+      return stored.value.length;
+    },
+  };
+}
+
+/**
+ * The same item in a form to keep for long. Of an API server's object it holds only the JSON, which
+ * takes far less memory than the parsed members, and parses that at each use.
+ */
+export function packItem(item: ListItem<StoredValue>): ListItem<StoredValue> {
+  const isParsed = item.object.object?.members !== undefined;
+  return isParsed ? packedItem(item.key, item.modRevision, item.object.value) : item;
+}
+
+/** A function of its own, so that its getter cannot keep the parsed item alive. */
+function packedItem(key: Uint8Array, modRevision: bigint, json: Uint8Array): ListItem<StoredValue> {
+  return {
+    key,
+    modRevision,
+    size: json.length,
+    get object() {
+      return servedValue(parseJsonObject(json), undefined, json);
+    },
+  };
+}
+
+function servedValue(
+  members: JsonObject,
+  tableRow?: TableRow,
+  json?: Uint8Array,
+): StoredValue & { readonly object: StoredObject } {
+  let bytes = json;
   const object: StoredObject = {
     apiVersion: textAt(members, 'apiVersion'),
     kind: textAt(members, 'kind'),
@@ -32,20 +72,11 @@ export function servedItem(
       return (bytes ??= utf8(compactJson(members)));
     },
   };
-  const { namespace, name } = object.metadata;
   return {
-    object: {
-      object,
-      tableRow,
-      get value() {
-        return object.value;
-      },
-    },
-    // Masking goes by the key, so it is the one that the object would have in etcd.
-    key: utf8(`${target.root}${target.path}/${target.namespaced ? `${namespace}/` : ''}${name}`),
-    modRevision: resourceVersionOf(members),
-    get size() {
-      return object.value.length;
+    object,
+    tableRow,
+    get value() {
+      return object.value;
     },
   };
 }

@@ -1,5 +1,6 @@
 /** Compares revisions of an object, and finds the writer in `managedFields`. It never returns a field's value. */
 import { isObject, member } from '#engine/kube/decode/jsonText';
+import { withoutManagedFields } from '#engine/kube/print/managedFields';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
 
@@ -7,8 +8,8 @@ import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
 export type Path = readonly string[];
 type Value = JsonValue | undefined;
 
-const MAX_DEPTH = 8;
-const ITEM = '[]';
+export const MAX_DEPTH = 8;
+export const ITEM = '[]';
 /** The API server changes these by itself. */
 const BOOKKEEPING = ['resourceVersion', 'generation', 'managedFields'];
 
@@ -115,6 +116,32 @@ export function findWriter(
 
   // A new timestamp is better evidence than owning a changed field, and both together are best.
   return onlyName(both) ?? onlyName(moved) ?? onlyName(owners);
+}
+
+/**
+ * The manager that alone owns each changed field. Undefined if the change removed something: whoever
+ * did that leaves no trace, and the owner of what remains must not be blamed.
+ */
+export function findOwner(
+  older: JsonObject,
+  newer: JsonObject,
+  changed: readonly Path[],
+): string | undefined {
+  if (hasRemoval(withoutManagedFields(older), newer)) return undefined;
+
+  const managers = managersOf(newer);
+  const [owner, ...others] = new Set(
+    changed.map((path) => onlyName(managers.filter(({ fields }) => owns(fields, path)))),
+  );
+  return others.length === 0 ? owner : undefined;
+}
+
+function hasRemoval(older: Value, newer: Value): boolean {
+  if (isObject(older) && isObject(newer))
+    return Object.entries(older).some(([name, each]) => hasRemoval(each, member(newer, name)));
+
+  const items = listAt(newer);
+  return newer === undefined || listAt(older).some((each, i) => hasRemoval(each, items[i]));
 }
 
 /** The latest time in the object's `managedFields`, in milliseconds since 1970. */

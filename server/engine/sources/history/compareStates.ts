@@ -13,13 +13,14 @@ import { readByKey, type EncryptedStorage } from '#engine/kube/encryption/encryp
 import { isEncrypted } from '#engine/kube/encryption/transformer';
 import { metadataFields } from '#engine/kube/fields/selectableFields';
 import { withoutManagedFields } from '#engine/kube/print/managedFields';
-import { MASK, toPrintable } from '#engine/kube/print/printable';
-import { mayBeSecret } from '#engine/kube/print/secrets';
+import { isMasked, MASK, toPrintable, type PrintOptions } from '#engine/kube/print/printable';
+import { isSecret, mayBeSecret } from '#engine/kube/print/secrets';
 import { yamlText } from '#engine/kube/print/yaml';
-import type { Change } from '#protocol/reports/history';
-import { changedPaths, findStatedWrite, pathText } from './changes';
+import type { Change, FieldChange } from '#protocol/reports/history';
+import { changedPaths, findOwner, findStatedWrite, pathText } from './changes';
 
 const CHANGED_MASK = '(masked, changed)';
+const TYPELESS = { apiVersion: '', kind: '' };
 
 export interface CompareOptions {
   readonly withTexts: boolean;
@@ -34,10 +35,7 @@ interface State {
   readonly binaryBytes?: number;
 }
 
-type Comparison = Pick<
-  Change,
-  'type' | 'fields' | 'binaryBytes' | 'unknown' | 'writer' | 'time' | 'texts'
->;
+type Comparison = FieldChange & Pick<Change, 'type' | 'texts'>;
 
 export function compareStates(
   [before, after]: readonly (KeyValue | undefined)[],
@@ -62,10 +60,46 @@ export function compareStates(
   if (older === undefined && change.type !== 'created') return { ...change, unknown: 'compacted' };
   if (shown === undefined) return change;
   if (!newer?.whole || (older && !older.whole)) return { ...change, unknown: 'unreadable' };
+  return { ...change, ...(older ? compareShown(older.shown, shown) : findStatedWrite({}, shown)) };
+}
 
-  // The masked states are compared, because even the names inside a masked value may be secret.
-  const fields = older && [...new Set(changedPaths(older.shown, shown).map(pathText))];
-  return { ...change, ...(fields && { fields }), ...findStatedWrite(older?.shown ?? {}, shown) };
+/** Compares two successive versions of an object that a watch has seen. Takes their decrypted values. */
+export function compareVersions(
+  before: Uint8Array,
+  after: Uint8Array,
+  form: Omit<PrintOptions, 'modRevision' | 'reveal'>,
+): FieldChange {
+  const read = (value: Uint8Array): State =>
+    objectState(decodeObject(value, metadataFields(true), undefined, 'metadata'), {
+      ...form,
+      modRevision: 0n,
+    });
+
+  try {
+    const [older, newer] = [read(before), read(after)];
+    const shown = markChanges(newer.shown, older.whole, newer.whole);
+
+    // A write may store the object in another version, which no client sees.
+    return compareShown({ ...older.shown, ...TYPELESS }, { ...shown, ...TYPELESS });
+  } catch (error) {
+    if (error instanceof DecodeError) return { unknown: 'unreadable' };
+
+    throw error;
+  }
+}
+
+/** Takes the masked states, because even the names inside a masked value may be secret. */
+function compareShown(older: JsonObject, newer: JsonObject): FieldChange {
+  const paths = changedPaths(older, newer);
+  const write = findStatedWrite(older, newer);
+  const owner = write.writer === undefined ? findOwner(older, newer, paths) : undefined;
+  return { fields: [...new Set(paths.map(pathText))], ...write, ...(owner && { owner }) };
+}
+
+function objectState(object: StoredObject, options: PrintOptions): State {
+  const whole = toPrintable(object, { ...options, reveal: true }).value;
+  const hasMask = isSecret(object) || isMasked(object, options.key);
+  return { shown: hasMask ? toPrintable(object, options).value : whole, whole };
 }
 
 /** Decodes a stored value and passes it to `read`. Undefined if it is no Kubernetes object, or is unreadable. */
@@ -85,10 +119,9 @@ export function withObject<T>(
 
 function readState(kv: KeyValue, storage: EncryptedStorage, reveal: boolean): State {
   const { key, value, modRevision } = kv;
-  const state = withObject(kv, storage, (object) => ({
-    shown: toPrintable(object, { key, modRevision, reveal, isByKey: true }).value,
-    whole: toPrintable(object, { key, modRevision, reveal: true, isByKey: true }).value,
-  }));
+  const state = withObject(kv, storage, (object) =>
+    objectState(object, { key, modRevision, reveal, isByKey: true }),
+  );
   if (state !== undefined) return state;
 
   const text = isEncrypted(value) || value.includes(0) ? undefined : utf8Strict(value);
@@ -115,8 +148,8 @@ function markChanges(shown: JsonObject, older?: JsonValue, newer?: JsonValue): J
     const [was, is] = [member(older, name), member(newer, name)];
     if (isObject(value)) return markChanges(value, was, is);
 
-    const isMasked = value === MASK && is !== MASK;
-    return isMasked && was !== undefined && !isDeepStrictEqual(was, is) ? CHANGED_MASK : value;
+    const isHidden = value === MASK && is !== MASK;
+    return isHidden && was !== undefined && !isDeepStrictEqual(was, is) ? CHANGED_MASK : value;
   };
 
   return Object.fromEntries(Object.entries(shown).map(([name, each]) => [name, mark(name, each)]));

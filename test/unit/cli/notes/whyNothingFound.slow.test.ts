@@ -3,6 +3,7 @@ import { runApp } from '#cli/app';
 import { utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { readStoredIndex } from '#engine/sources/sample/storedIndex';
+import { runCommand } from '#test/processes/inProcess';
 import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from '../support';
 
@@ -43,9 +44,21 @@ it.each([
 });
 
 it('blames no label if the namespace is empty, or a field selector drops the objects', async () => {
-  expect(await get(true, '-n', 'other', '-l', 'deployment=klin')).toEqual([]);
+  expect(await get(true, '-n', 'other', '-l', 'deployment=klin')).toEqual([
+    'note: The namespace other has no Pods at all.',
+  ]);
   const byName = '--field-selector=metadata.name=a';
   expect(await get(true, '-l', 'deployment=kiln', byName)).toEqual([]);
+});
+
+it('reads only a sample of more than 1,000 Events', async () => {
+  for (let i = 0; i < 1001; i++) {
+    const event = { apiVersion: 'v1', kind: 'Event', metadata: { name: `e${i}`, namespace: 'a' } };
+    etcd.store.put(utf8(`/registry/events/a/e${i}`), utf8(JSON.stringify(event)));
+  }
+
+  const args = ['get', 'events', '-na', '-lteam', '--verbose', '--endpoints', etcd.endpoint];
+  expect((await runCommand(args)).stderr).toContain('Only 1,000 of 1,001 Events were checked');
 });
 
 it('reads no more for a script, or if the list has rows', async () => {

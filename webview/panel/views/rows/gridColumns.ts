@@ -7,6 +7,7 @@ import {
   columnText,
   layoutColumns,
   wantedColumns,
+  withChangedColumn,
   withFoundInColumn,
   withLeaseColumn,
   withValueColumn,
@@ -44,6 +45,8 @@ export class GridColumns {
   private sample: readonly ListRow[] = [];
   /** The sample of a list that was empty until a watch added rows. */
   private watched: readonly ListRow[] = [];
+  /** A watch has reported a change of these rows. */
+  private hasChanges = false;
   private needs: ReadonlyMap<string, number> = new Map();
   private choices: PanelState['columnChoices'] = {};
   /** While an edge is dragged. */
@@ -61,7 +64,11 @@ export class GridColumns {
 
   update(run: Run | null, choices: PanelState['columnChoices']): void {
     const isAsked = run?.query !== this.run?.query;
-    if (isAsked) this.watched = [];
+    if (isAsked) {
+      this.watched = [];
+      this.hasChanges = false;
+    }
+
     const sample = this.watched.length > 0 ? this.watched : sampleOf(run);
     const isGrown = sample.length !== this.sample.length || sample[0] !== this.sample[0];
     const isOther = this.takeList(run);
@@ -78,7 +85,8 @@ export class GridColumns {
   fit(changed: readonly ListRow[]): void {
     const rows = changed.slice(0, sampleSize);
     if (this.sample.length === 0) this.sample = this.watched = rows;
-    const needs = this.all.map((column): [string, number] => {
+    this.hasChanges ||= changed.some(({ changes }) => changes !== undefined);
+    const needs = withChangedColumn(this.all).map((column): [string, number] => {
       return [column.id, Math.max(this.needOf(column), this.cellsWidth(column, rows) + paddingPx)];
     });
     this.needs = new Map(needs);
@@ -167,7 +175,8 @@ export class GridColumns {
 
   private layoutAt(width: number): ColumnsLayout {
     const { sample, run, choice } = this;
-    const listed = run?.query.contains ? withFoundInColumn(this.all) : this.all;
+    const watched = this.hasChanges ? withChangedColumn(this.all) : this.all;
+    const listed = run?.query.contains ? withFoundInColumn(watched) : watched;
     const all = this.showsValues ? withValueColumn(listed) : listed;
     const wanted = wantedColumns(all, sample, (run?.query.namespace ?? '') !== '');
     const room = {

@@ -20,6 +20,7 @@ import { Menu } from '../controls/menu';
 import { hasLeft, MenuList, type MenuEntry } from '../controls/menuList';
 import { rowMenuEntries } from './rowMenu';
 import { SelectedRow } from './selectedRow';
+import { TermCounts } from './termCounts';
 import type { ViewProps } from '../view';
 import { WatchLine, watchProblem, WatchSwitch } from '../watch/watch';
 
@@ -76,6 +77,7 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
       {run && (none !== '' || otherLists.length > 0) && (
         <div class="none">
           {none !== '' && <p class="quiet">{none}</p>}
+          {model.rows.length === 0 && <TermCounts state={state} />}
           <Actions actions={[...searchActions(run, grid, controller), ...otherLists]} />
         </div>
       )}

@@ -1,7 +1,7 @@
 /** Below the grid: the selected row's links, and its own words for what is wrong. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { bytesText } from '#common/text/numbers';
+import { bytesText, thousands } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/messages/links';
 import { queryText } from '#protocol/wording/queryText';
 import { columnText, isPlainValue } from '#protocol/rows/columns';
@@ -33,12 +33,13 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
   }, [wanted]);
   const shown = row && row.key === summaries.shown.key ? summaries.shown : {};
   const { links = {}, problems = [] } = shown;
+  const changes = activeRow?.changes ?? [];
+  const lines = changes.length + problems.length;
 
-  // The problems take their room from the grid, whose last row may be the selected one.
+  // These lines take their room from the grid, whose last row may be the selected one.
   useLayoutEffect(() => {
-    if (problems.length > 0)
-      grid.element.querySelector('.row.active')?.scrollIntoView({ block: 'nearest' });
-  }, [problems.length]);
+    if (lines > 0) grid.element.querySelector('.row.active')?.scrollIntoView({ block: 'nearest' });
+  }, [problems.length, changes.length > 0]);
   if (grid.model.rowCount === 0 || grid.model.rows.every(isPlainValue)) return null;
 
   const message = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
@@ -75,13 +76,19 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
       <div
         class="row-words"
         aria-live="polite"
-        tabIndex={problems.length > 0 || (message && activeRow) ? 0 : undefined}
+        tabIndex={lines > 0 || (message && activeRow) ? 0 : undefined}
       >
         {shown.failure !== undefined && <p class="quiet">{shown.failure}</p>}
         {message && activeRow && <p class="row-message">{columnText(message, activeRow, 0)}</p>}
         {problems.map(({ subject, text }) => (
           <p>
             <b>{subject}</b> {text !== '' && <q>{text}</q>}
+          </p>
+        ))}
+        {/* A screen reader would never catch up with an update loop. */}
+        {changes.map(({ text, count }) => (
+          <p class="row-change" aria-live="off">
+            <b>{`Changed ${thousands(count)}×`}</b> {text}
           </p>
         ))}
         {shown.isCompacted && (

@@ -113,7 +113,7 @@ describe.each(['directly', 'through kubectl'] as const)('Secrets that are read %
     const request = { ...RARE, labelSelector: 'use=rar' };
     const target = await source.findTarget(request, quietly);
     const hints = await whyNothingFound(source, target, request, signal);
-    expect(hints).toEqual([expect.stringContaining(isDirect ? 'rare' : 'typo')]);
+    expect(hints.notes).toEqual([expect.stringContaining(isDirect ? 'rare' : 'typo')]);
     expect(sent.whole).toBe(0);
   });
 

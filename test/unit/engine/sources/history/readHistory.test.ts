@@ -39,15 +39,16 @@ describe('history', () => {
     etcd.remove(`${MAPS}shop/a`);
     for (const source of etcd.sources()) {
       expect((await run('cm a -n shop', source)).stdout.split('\n')).toEqual([
-        'REVISION   CHANGE    TIME                   WRITER      FIELDS',
+        'REVISION   CHANGE    TIME                   WRITER          FIELDS',
         '7          deleted   <unknown>              <unknown>',
-        `6          changed   ${time}   edit        data.c`,
-        '5          changed   <unknown>              <unknown>   data.a',
-        '4          changed   <unknown>              <unknown>   data.b',
-        `3          changed   ${time}   edit        data.b`,
+        `6          changed   ${time}   edit            data.c`,
+        '5          changed   <unknown>              <unknown>       data.a',
+        '4          changed   <unknown>              owned by edit   data.b',
+        `3          changed   ${time}   edit            data.b`,
         `2          created   ${time}   helm`,
         '',
       ]);
+      expect(JSON.stringify(await history('cm a -n shop', source))).not.toContain('owner');
     }
   });
 
@@ -134,6 +135,15 @@ describe('history', () => {
     const { code, stderr } = await run('pods', '--context=prod');
     expect(code).toBe(2);
     expect(stderr).toContain('an API server has no history');
+  });
+
+  it.each([
+    ['deployment gateway -n shop', 'etcd-list get deployment gateway -n shop -w --context=prod'],
+    ['pods -l app=web', 'etcd-list get pods -l app=web -w --context=prod'],
+    ['/registry/pods/', undefined],
+  ])('points from history %s on a context to the watch', async (words, command) => {
+    const { stderr } = await run(words, '--context=prod');
+    expect(/^\s*For changes from now on: (.*)/m.exec(stderr)?.[1]).toBe(command);
   });
 });
 
