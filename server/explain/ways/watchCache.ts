@@ -11,10 +11,11 @@ type CacheFacts = Pick<ServerFacts, 'watchCache' | 'watchCacheSizes'>;
 
 /**
  * Whether the server's flags turn a resource's watch cache on or off. Undefined where the default
- * applies. `--watch-cache-sizes` does not apply to custom resources.
+ * applies. `--watch-cache-sizes` covers custom resources too: upstream's `NewCRDRESTOptionsGetter`
+ * clears the sizes only in a copy that it does not use.
  */
 function configuredCache(resource: ListedResource, facts: CacheFacts): boolean | undefined {
-  const size = resource.isCustom ? undefined : facts.watchCacheSizes?.get(resource.name);
+  const size = facts.watchCacheSizes?.get(resource.name);
   return facts.watchCache ?? (size === undefined ? undefined : size > 0);
 }
 

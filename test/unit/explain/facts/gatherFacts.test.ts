@@ -131,7 +131,8 @@ it.each([
   ['--watch-cache-sizes=pods#0,deployments.apps#0', 'deployments', 'etcdPages'],
   ['--watch-cache-sizes=pods#0', 'nodes', 'watchCache'],
   ['--watch-cache-sizes=events#100', 'events', 'watchCache'],
-  ['--watch-cache-sizes=widgets.shop.example#0', 'widgets.shop.example', 'watchCache'],
+  ['--watch-cache-sizes=widgets.shop.example#0', 'widgets.shop.example', 'etcdPages'],
+  ['--watch-cache-sizes=widgets.shop.example#0', 'gears.shop.example', 'watchCache'],
 ])('with %s, serves a list of %s by %s', (given, resource, way) => {
   expect(wayOf(`list ${resource}`, manifest(IMAGE, given))).toBe(way);
 });
