@@ -393,7 +393,10 @@ describe('the tools on an etcd of 60 MB', () => {
 
   it('take turns, report progress, and free the turn when a call is cancelled', async () => {
     let calls = 0;
-    onCall = () => (calls++ === 0 ? new Promise(() => undefined) : Promise.resolve());
+    onCall = () => {
+      const isStatus = etcd.calls.at(-1)?.method.endsWith('/Status');
+      return !isStatus && calls++ === 0 ? new Promise(() => undefined) : Promise.resolve();
+    };
     const stop = new AbortController();
     const stuck = mcp.call(
       'run_list',

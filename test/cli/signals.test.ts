@@ -182,7 +182,8 @@ describe('closed or full output', () => {
         { whileRunning: closeAfterFirst('stdout') },
       );
       expect([result.code, result.stderr]).toEqual([0, '']);
-      await waitFor(() => etcd.calls[before]?.cancelled, slowStart);
+      const list = () => etcd.calls.slice(before).find(({ method }) => method.includes('/Range'));
+      await waitFor(() => list()?.cancelled, slowStart);
     },
   );
 
