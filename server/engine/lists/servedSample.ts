@@ -46,6 +46,8 @@ export interface ServedSample {
   readonly sent: Pick<ServedSample, 'keys' | 'sizes'> | undefined;
   /** Positions of the matches, from 1; only if the metadata of all objects was read. */
   readonly at: readonly number[] | undefined;
+  /** Without `at`: the position of the match that fills the list's first page. */
+  readonly firstPage?: { readonly keys: number; readonly matched: number } | undefined;
   /** Set if all matches were read, and they are in one namespace. */
   readonly namespaceOfMatches?: string | undefined;
   /** 0 if the server gives none. */

@@ -78,12 +78,17 @@ function spacingText(share: number): string {
 type Share = Extract<Matches, { kind: 'share' }>;
 
 function shareText(
-  { share, clustered, counted }: Share,
+  { share, clustered, counted, firstPage }: Share,
   source: StoredKeys['source'],
 ): string | undefined {
   const isAllOrNone = share.likely >= 1 || share.likely <= 0;
   if (counted === true) {
     if (isAllOrNone) return undefined;
+
+    if (firstPage) {
+      return `${rateText(share.likely)} of all keys match, and the first page is full after ${thousands(firstPage.keys)} keys. The estimate spreads the other matches evenly. Its ranges include adjacent ones.`;
+    }
+
     return `${rateText(share.likely)} of all keys match, but it is not known where. The estimate spreads them evenly. Its ranges include adjacent matches: at best at the beginning of the keys, at worst at the end.`;
   }
 

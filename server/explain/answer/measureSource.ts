@@ -121,7 +121,8 @@ async function measureServed(
     options.signal,
   );
   const start = continueToken !== '' && { startsAtToken: true };
-  return sample && { asked, stored: { ...servedKeys(sample, target.name), ...start } };
+  const purpose = options.isSizeCheck && { isSizeCheck: true as const };
+  return sample && { asked, stored: { ...servedKeys(sample, target.name), ...start, ...purpose } };
 }
 
 /**
@@ -172,9 +173,12 @@ function meanSizes({ keys, sizes }: Pick<ServedSample, 'keys' | 'sizes'>): Sampl
   return { keys, jsonBytes: meanSize(sizes, isAll), metadataBytes: meanSize(metadata, isAll) };
 }
 
-function servedMatches({ keys, matches, at }: ServedSample): Matches {
+function servedMatches({ keys, matches, at, firstPage }: ServedSample): Matches {
   if (at !== undefined) return { kind: 'known', at };
-  return matches ? indexedKeys({ keys, ...matches }).matches : { kind: 'unknown' };
+  if (matches === undefined) return { kind: 'unknown' };
+
+  const found = indexedKeys({ keys, ...matches }).matches;
+  return firstPage && found.kind === 'share' ? { ...found, firstPage } : found;
 }
 
 /** Even if all sampled objects have the same size, the others may not. */

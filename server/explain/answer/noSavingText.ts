@@ -1,5 +1,4 @@
 /** Says so if no change to a request would make it read less. */
-import { isKeyPrefix } from '#common/text/keyPrefix';
 import { thousands } from '#common/text/numbers';
 import { ADVISED_LIMIT } from '#protocol/costs/cheaperList';
 import { fitsOneResponse } from '#explain/cost/estimateCost';
@@ -7,6 +6,7 @@ import type { CheaperWay, KnownObjects, RequestCost } from '#explain/cost/model'
 import type { CostedPlan } from '#explain/cost/plan';
 import { excerpt } from '#explain/ways/excerpt';
 import { kindPlural } from './figureText';
+import { mayBeRepeated } from './watchInstead';
 
 /**
  * What is left to do about a list whose cheaper `ways` save no keys. Undefined if one of them may,
@@ -40,17 +40,9 @@ export function noSavingText(
 }
 
 /** Whether a client lists a whole range, and could watch it instead. */
-function isPlainWholeList({ asked, facts, kind, list }: CostedPlan, known: KnownObjects): boolean {
-  if (kind !== 'list' && kind !== 'walk') return false;
-
-  // Such a command watches already, or lists only to delete.
-  if (asked.followedBy !== undefined) return false;
-
-  // An informer's first list is followed by its watch.
-  if (asked.resourceVersion === '0') return false;
-  if (isKeyPrefix(asked.resource) || !list.narrowed.recursive) return false;
-  if (asked.from.kind !== 'beginning') return false;
-  return kind === 'walk' || fitsOneResponse(asked, facts, known);
+function isPlainWholeList(plan: CostedPlan, known: KnownObjects): boolean {
+  const { asked, facts, kind } = plan;
+  return mayBeRepeated(plan) && (kind === 'walk' || fitsOneResponse(asked, facts, known));
 }
 
 /** Whether another limit may help: a larger one saves requests, and none at all can keep a list in the cache. */

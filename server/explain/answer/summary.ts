@@ -1,13 +1,13 @@
 /** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
 import { exactly } from '#common/text/estimatedFigure';
 import { isKeyPrefix } from '#common/text/keyPrefix';
-import { counted } from '#common/text/numbers';
+import { counted, roughBytes } from '#common/text/numbers';
 import type { ServingWay } from '#protocol/costs/estimate';
 import { cheaperWays, isSmallList } from '#explain/cost/cheaperWays';
 import { estimateCost, fitsOneResponse } from '#explain/cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '#explain/cost/model';
 import { planRequest, type CostedPlan } from '#explain/cost/plan';
-import { mayMissLargeObjects } from '#explain/cost/sizes';
+import { mayMissLargeObjects, withoutDoubtfulSizes } from '#explain/cost/sizes';
 import {
   answerText,
   cacheFillNotes,
@@ -23,6 +23,7 @@ import { ESTIMATE_MARK } from './figureText';
 import { explainInformer } from './informer';
 import { noSavingText } from './noSavingText';
 import { toTheEnd, type RunPace } from './toTheEnd';
+import { withWatch } from './watchInstead';
 import { excerpt } from '#explain/ways/excerpt';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { otherEtcdOf, otherEtcdText } from './otherEtcd';
@@ -95,13 +96,17 @@ export function summarize(subject: Subject): Summary {
   const isOpen = asked.unknown !== undefined && asked.unknown.length > 0;
   const basis = isOpen ? NO_BASIS : subject.basis;
   const { known, text, sent } = basis;
-  const cost = withSent(estimateCost(asked, facts, known), basis);
+
+  // A doubtful size is not shown, but warnings and advice still rest on it.
+  const trusted = withoutDoubtfulSizes(plans.likely.list.resource, known);
+  const sampled = withSent(estimateCost(asked, facts, known), basis);
+  const cost = trusted === known ? sampled : withSent(estimateCost(asked, facts, trusted), basis);
 
   // A list that fits one page has no later ones.
   const plan = { ...plans.likely, laterWay: cost.laterWay };
 
   // A run that got its answer did not fail.
-  const failure = sent === undefined ? futureVersionText(plan, known) || tooLargeText(cost) : '';
+  const failure = sent === undefined ? futureVersionText(plan, known) || tooLargeText(sampled) : '';
   const served = answerText({ explanation: withoutUnusedPages({ ...subject, basis }), plan, cost });
   const otherEtcd = otherEtcdOf(asked, facts);
   const texts = [
@@ -124,18 +129,23 @@ export function summarize(subject: Subject): Summary {
   // Figures and advice would be for a request that nobody sent.
   if (isOpen) return { ...plain, answer, costs, cost: undefined, ...summarizeTrace(asked, facts) };
 
-  // One small page says nothing about the pages after it.
+  // One small page says nothing about the pages before or after it.
   const isSmall =
     failure === '' &&
+    asked.from.kind === 'beginning' &&
     !mayMissLargeObjects(plan.list.resource, known) &&
     isSmallList(cost) &&
     isSmallList(estimateCost({ ...asked, toEnd: true }, facts, known));
-  const ways = findWays(plan, basis).filter((way) => savesSomething(cost, way));
-  const informer = explainInformer(plan, known, ways);
+  const ways = findWays(plan, basis).filter((way) => savesSomething(sampled, way));
+  const informer = explainInformer(plan, trusted, ways);
 
   // Another format is not worth a change to a client that gets so little.
   const cheaper = (informer?.cheaper ?? ways).filter(({ format }) => !isSmall || format === 'json');
   const needsAdvice = !isSmall && !asked.isOwn && failure === '';
+  const noSaving = needsAdvice ? noSavingText(plan, cost, known, cheaper) : undefined;
+
+  // That text names a watch already.
+  const advised = needsAdvice && !noSaving ? withWatch(cheaper, plan, cost) : cheaper;
   const lines = informer ? [...costs, informer.line] : costs;
   return {
     ...plain,
@@ -146,11 +156,16 @@ export function summarize(subject: Subject): Summary {
     costs: lines,
     cost,
     ...(informer && { informer: informer.heap }),
-    basis: basisText(text, lines, sent === undefined && showsJsonEstimate(plan, cost)),
+    basis: [
+      basisText(text, lines, sent === undefined && showsJsonEstimate(plan, cost)),
+      trusted !== known && sent === undefined && sampledSizeText(known),
+    ]
+      .filter(Boolean)
+      .join(' '),
     toTheEnd: toTheEnd(plan, cost, known, basis.pace),
     missing: missingInput(informer && cost.kind === 'watch' ? informer.start : cost, known),
-    cheaper: asked.isOwn ? [] : cheaper,
-    noSaving: needsAdvice ? noSavingText(plan, cost, known, cheaper) : undefined,
+    cheaper: asked.isOwn ? [] : advised,
+    noSaving,
   };
 }
 
@@ -227,6 +242,12 @@ function basisText(text: string, costs: readonly CostLine[], hasSizes: boolean):
   ]
     .filter(Boolean)
     .join(' ');
+}
+
+function sampledSizeText({ matchSizes, jsonBytes }: KnownObjects): string {
+  const size = typeof matchSizes === 'object' ? matchSizes.jsonBytes : jsonBytes;
+  if (size === undefined) return '';
+  return `The sampled objects have about ${roughBytes(size.likely)} each, but others may be far larger.`;
 }
 
 function missingInput(cost: RequestCost, known: KnownObjects): MissingInput | undefined {

@@ -6,6 +6,7 @@ import { estimateCost } from '#explain/cost/estimateCost';
 import type { KnownObjects, RequestCost } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
 import { countText } from './figureText';
+import { laterCostText } from './laterCostText';
 
 /** What a run from the first object on has measured. */
 export interface RunPace {
@@ -31,7 +32,8 @@ export function toTheEnd(
   if (!isPaged || asked.from.kind !== 'beginning' || isKeyPrefix(asked.resource)) return [];
 
   const walk = kind === 'walk' ? cost : estimateCost({ ...asked, toEnd: true }, facts, known);
-  const texts = kind === 'list' ? restText(walk, limit, known, pace) : [];
+  const rest = kind === 'list' ? restText(walk, limit, known, pace) : [];
+  const texts = rest.map((text) => `${text} ${laterCostText(plan, known)}`.trim());
   if (walk.requests === undefined) return texts;
 
   const pageMs = pace && pace.durationMs / Math.max(1, Math.ceil(pace.returned / limit));

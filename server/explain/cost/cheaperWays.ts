@@ -129,7 +129,7 @@ function kubectlFlag({ name, namespace }: CheaperWay, asked: ExplainRequest): st
 const withNode = ({ fieldSelector }: ExplainRequest, field: string): string =>
   [fieldSelector, `${field}=NODE`].filter(Boolean).join(',');
 
-const readsEtcd = ({ way, laterWay }: Pick<CostedPlan, 'way' | 'laterWay'>): boolean =>
+const readsEtcd = ({ way, laterWay }: CostedPlan | RequestCost): boolean =>
   way !== 'watchCache' || (laterWay ?? way) !== 'watchCache';
 
 /** Adds the changed request's cost and saving to a suggestion. Keeps `way.saves` if the figures show no saving. */
@@ -238,7 +238,39 @@ function bytesPerMatch(plan: CostedPlan, known: KnownObjects): number | undefine
   return isSized && read && sent ? Math.max(read.high, sent.high) : undefined;
 }
 
-function largerPages({ plan, known }: Baseline): CheaperWay | undefined {
+const largerPages: FindWay = (from) => inOnePage(from) ?? fewerPages(from);
+
+/** Suggests a larger limit if the watch cache then sends everything at once, and later pages would read much. */
+function inOnePage({ plan, known }: Baseline): CheaperWay | undefined {
+  const { asked, facts, limit } = plan;
+  const asksIfAnyExists = plan.kind === 'list' && limit === 1;
+  if (plan.way !== 'watchCache' || asked.from.kind !== 'beginning' || asksIfAnyExists)
+    return undefined;
+  if (!mayRaiseLimit(limit, bytesPerMatch(plan, known))) return undefined;
+
+  const walk = { ...asked, toEnd: true };
+  const cost = estimateCost({ ...walk, limit: BigInt(ADVISED_LIMIT) }, facts, known);
+  if (cost.requests?.high !== 1) return undefined;
+
+  // If a snapshot in the cache decides who serves the later pages, they may read etcd.
+  const before = estimateCost(walk, facts, known);
+  const fromEtcd = [before, before.otherwise?.cost].find((each) => each && readsEtcd(each));
+  const keys = fromEtcd?.etcd.keys;
+  if (keys === undefined || keys.likely < MIN_SAVED_OBJECTS) return undefined;
+
+  const isOpen = before.otherwise !== undefined || keys.low < keys.high;
+  const amount = (isOpen ? 'up to ' : '') + counted(keys.high, 'key');
+  return {
+    name: 'largerPages',
+    title: `In one page, with limit=${ADVISED_LIMIT}`,
+    saves: `the later pages, which read ${amount} from etcd`,
+    changes: 'One reply has all the objects.',
+    format: 'json',
+    cost,
+  };
+}
+
+function fewerPages({ plan, known }: Baseline): CheaperWay | undefined {
   const { facts, limit } = plan;
 
   // A URL names one page, but its client usually reads on. A limit of 1 only asks if any exists.
@@ -398,7 +430,10 @@ function inNamespace(from: Baseline): CheaperWay | undefined {
     saves: `${plan.way === 'watchCache' ? scans : 'reading'} the objects of other namespaces`,
     changes: 'Returns only the objects of that namespace.',
   } as const;
-  const matches = known.matches?.kind === 'share' ? known.matches : undefined;
+
+  // Only the match rate carries over to another range of keys.
+  const matches =
+    known.matches?.kind === 'share' ? { ...known.matches, firstPage: undefined } : undefined;
 
   // Without a count of keys, the estimate assumes an average namespace, whatever its name.
   const average = { ...known, keys: undefined, resourceKeys: resourceKeysOf(plan, known), matches };

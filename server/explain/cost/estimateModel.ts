@@ -21,6 +21,8 @@ export type Matches =
       readonly alike?: number;
       /** The number of matches is exact, but their positions are unknown. */
       readonly counted?: boolean;
+      /** With `counted`: where the match is that fills the list's first page. */
+      readonly firstPage?: Checkpoint | undefined;
     }
   /** What a list found, page by page. The keys after the last checkpoint are unknown. */
   | { readonly kind: 'run'; readonly checkpoints: readonly Checkpoint[] }
@@ -45,6 +47,8 @@ export interface ResourceFacts {
   readonly matchSizes?: SampledSizes | 'unknown';
   /** The size as JSON of the only Secret that was read. No estimate rests on it. */
   readonly oneSecretBytes?: number;
+  /** The sample only checks that a list is not too large. For that, a doubtful size beats none. */
+  readonly isSizeCheck?: true;
   /** The cluster's namespaces and nodes, which give the size of an average one. */
   readonly namespaces?: number | undefined;
   readonly nodes?: number | undefined;

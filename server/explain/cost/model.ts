@@ -94,6 +94,7 @@ export interface CheaperWay {
   readonly name:
     | 'resourceVersion0'
     | 'watchFromVersion'
+    | 'watch'
     | 'indexedField'
     | 'oneNamespace'
     | 'labelSelector'

@@ -72,6 +72,9 @@ function placementsBetween({ matches, keys }: MatchingKeys, limit: number): Plac
 
   if (matches.kind !== 'share' || matches.clustered === true) return [];
 
+  const split = splitAtFirstPage(matches, keys);
+  if (split) return placementsBetween(split.rest, limit).map(split.join);
+
   const { low, high } = rangeOf(matches, keys, limit);
   const count = Math.round(matches.share.high * keys);
   const wasteful = matches.clustered === 'perhaps' ? wastefulPlacements(count, keys, limit) : [];
@@ -211,7 +214,26 @@ function placementsOf(matches: Matches, keys: number, limit: number): Placements
   }
 }
 
+/** If the end of the first page was counted: the keys after it, and how to put their placement behind that page. */
+function splitAtFirstPage({ firstPage, ...matches }: Share, keys: number) {
+  if (firstPage === undefined) return undefined;
+
+  const restKeys = keys - firstPage.keys;
+  const restMatches = Math.round(matches.share.likely * keys) - firstPage.matched;
+  const share = exactly(restMatches / Math.max(1, restKeys));
+  return {
+    rest: { keys: restKeys, matches: { ...matches, share } },
+    join: (rest: Placement): Placement => through([firstPage], rest),
+  };
+}
+
 function shared(matches: Share, keys: number, limit: number): Placements {
+  const split = splitAtFirstPage(matches, keys);
+  if (split) {
+    const { likely, best, worst } = shared(split.rest.matches, split.rest.keys, limit);
+    return { likely: split.join(likely), best: split.join(best), worst: split.join(worst) };
+  }
+
   const { share, clustered } = matches;
   if (clustered === true) return sideBySide(share, keys);
 

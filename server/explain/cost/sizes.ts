@@ -57,6 +57,13 @@ export function mayMissLargeObjects(resource: ListedResource, known: KnownObject
   return isSampled && variesWidely(resource);
 }
 
+/** Drops the sizes of a sample that may have missed large objects, unless a stored mean checks them. */
+export function withoutDoubtfulSizes(resource: ListedResource, known: KnownObjects): KnownObjects {
+  const isChecked = known.bytesPerKey !== undefined;
+  if (isChecked || known.isSizeCheck || !mayMissLargeObjects(resource, known)) return known;
+  return { ...known, jsonBytes: undefined, metadataBytes: undefined, matchSizes: 'unknown' };
+}
+
 type MeanSizes = Pick<Sizes, 'plain' | 'json'>;
 
 /** A namespace with a smaller share of the objects is not described by their mean size. */

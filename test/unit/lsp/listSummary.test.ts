@@ -197,7 +197,7 @@ describe('an unfinished list from the cache', () => {
 
   it('overrules a sample with fewer matches', () => {
     expect(laterPages(0.001)).toEqual([
-      'Any further objects follow only if the client sends the continue token.',
+      expect.stringContaining('Any further objects follow only if the client sends'),
     ]);
   });
 });

@@ -1,5 +1,5 @@
 /** Measures a list through an API server, with small requests that all have a limit. */
-import { concatBytes, utf8 } from '#common/cluster/bytes';
+import { concatBytes, nextKey, utf8 } from '#common/cluster/bytes';
 import { readFilters } from '#common/text/listFilters';
 import { compactJson } from '#engine/kube/print/json';
 import { listForTarget } from '#engine/lists/prepare';
@@ -32,7 +32,8 @@ const LATEST_REVISION = -1n;
 const LETTERS = 'bdfhkmprtw'.split('');
 
 type Items = readonly JsonValue[];
-type Found = Pick<ServedSample, 'matches' | 'at' | 'namespaceOfMatches'> & Pick<Page, 'items'>;
+type Positions = Partial<Pick<ServedSample, 'at' | 'firstPage'>>;
+type Found = Pick<ServedSample, 'matches' | 'namespaceOfMatches'> & Positions & Pick<Page, 'items'>;
 
 interface Page {
   readonly items: Items;
@@ -46,6 +47,8 @@ export class ServedSampler {
   private readonly cost = { requests: 0, bytes: 0 };
   private readonly get: GetPath;
   private readonly keyPrefix: Uint8Array;
+  /** An object's key, without the list's prefix. */
+  private readonly keyOf: (item: JsonValue) => string;
   private readonly startToken: string;
   /** Limits the reads of whole objects. */
   private readonly budget: SampleBudget;
@@ -59,6 +62,7 @@ export class ServedSampler {
     const { target, namespace, continueToken } = request;
     const { keyPrefix } = listForTarget(plainRequest(target.name, namespace, 1n), target);
     this.keyPrefix = keyPrefix;
+    this.keyOf = target.namespaced && namespace === '' ? objectId : objectName;
     this.budget = new SampleBudget(byteBudget);
 
     // The list's own revision may have expired.
@@ -96,11 +100,13 @@ export class ServedSampler {
     const isAll = namespace === '' && this.startToken === '';
     const resourceKeys = isAll ? keys : await this.unlessSpared(this.countAll());
     const isFiltered = activeFilters(this.request).length > 0 && keys > 0;
-    const found = isFiltered ? await this.unlessSpared(this.findMatches(keys, sizes)) : undefined;
-    const { items, matches, at, namespaceOfMatches } = found ?? {};
+    const found = isFiltered
+      ? await this.unlessSpared(this.findMatches(keys, sizes, revision))
+      : undefined;
+    const { items, matches, at, firstPage, namespaceOfMatches } = found ?? {};
     const sent = items && (await this.measureSent(items, places, revision));
     const { cost, sparedSecrets } = this;
-    const selected = { matches, at, namespaceOfMatches, sent };
+    const selected = { matches, at, firstPage, namespaceOfMatches, sent };
     return { keys, resourceKeys, sizes, ...selected, revision, cost, sparedSecrets };
   }
 
@@ -187,10 +193,10 @@ export class ServedSampler {
     places: readonly Items[],
     revision: bigint,
   ): Promise<ServedSample['sent']> {
-    const { target, namespace, maxSent } = this.request;
+    const { target, maxSent } = this.request;
     if (maxSent === undefined) return undefined;
 
-    const keyOf = target.namespaced && namespace === '' ? objectId : objectName;
+    const { keyOf } = this;
     const sent = new Set(matches.slice(0, maxSent).map(keyOf));
     const read = new Set(places.flat().map(keyOf));
     const unread = [...sent].filter((key) => !read.has(key));
@@ -212,6 +218,7 @@ export class ServedSampler {
   private async findMatches(
     keys: number,
     sizes: readonly SizedPlace[],
+    revision: bigint,
   ): Promise<Found | undefined> {
     const { isCached, storedBytes = 0 } = this.request;
     const fromEtcd = new SampleBudget(this.byteBudget);
@@ -238,14 +245,44 @@ export class ServedSampler {
 
     // A list that its matches cannot fill reads the whole range, wherever they are.
     const canFill = this.request.limit > 0 && this.request.limit <= matched;
+    const needsPositions = canFill && matched < keys;
+    const at = needsPositions && isSmall ? await this.locate(items, keys) : undefined;
+    const firstPage =
+      needsPositions && !at ? await this.countFirstPage(items, keys, revision) : undefined;
     return {
       items,
       matches: { by: 'server', objects: Math.max(keys, matched), matched, places: 1 },
       namespaceOfMatches: sharedNamespace(
         items.map((item) => textAt(item, 'metadata', 'namespace')),
       ),
-      at: isSmall && canFill && matched < keys ? await this.locate(items, keys) : undefined,
+      at,
+      firstPage,
     };
+  }
+
+  /**
+   * Counts the keys up to the match that fills the first page, as `workOutPages` does after a list: a
+   * request for one row says how many follow. Undefined if the counts contradict the matches.
+   */
+  private async countFirstPage(
+    matches: Items,
+    keys: number,
+    revision: bigint,
+  ): Promise<ServedSample['firstPage']> {
+    const { limit } = this.request;
+    const last = matches[limit - 1];
+    if (last === undefined || revision === 0n) return undefined;
+
+    const { keyPrefix } = this;
+    const next = nextKey(concatBytes(keyPrefix, utf8(this.keyOf(last))));
+    const continueToken = encodeContinue(next, keyPrefix, revision);
+    const { items, remaining } = await this.readPage({ continueToken }, true);
+    if (remaining === undefined) return undefined;
+
+    // The matches were listed later than the keys were counted, so objects may have come since.
+    const following = items.length + remaining;
+    const holdsMatches = keys - following >= limit && following >= matches.length - limit;
+    return holdsMatches ? { keys: keys - following, matched: limit } : undefined;
   }
 
   /** The positions of the matches among all objects, from 1. Undefined if objects came or went between our lists. */

@@ -64,7 +64,8 @@ describe('if nothing saves keys', () => {
     ['small pages may be many', 'limit=10', '1.30', {}],
   ])('is not said of a kubectl command if %s', (_, limit, version, known) => {
     const summary = summaryOf(`namespaces/a/configmaps?${limit}`, KUBECTL, known, version);
-    expect([summary.cheaper, summary.noSaving]).toEqual([[], undefined]);
+    expect(names(summary).filter((name) => name !== 'watch')).toEqual([]);
+    expect(summary.noSaving).toBeUndefined();
   });
 
   it.each([
@@ -90,7 +91,7 @@ describe('if nothing saves keys', () => {
   it('is not said if larger pages read fewer keys twice', () => {
     const known = { ...RARE, matches: share(0.3) };
     const summary = summaryOf(`${WARNINGS}&limit=10`, KUBECTL, known);
-    expect(names(summary)).toEqual(['largerPages']);
+    expect(names(summary)).toEqual(['largerPages', 'watch']);
     expect(summary.noSaving).toBeUndefined();
   });
 });
@@ -156,4 +157,90 @@ it.each([
   };
   expect(text(share(0.005))).not.toMatch(/later page|in pages of/i);
   expect(text(share(0.9))).toMatch(/later page/i);
+});
+
+describe('a watch', () => {
+  it.each([
+    ['namespaces/a/events?limit=500', '1.34'],
+    ['events', '1.34'],
+    ['pods?limit=500', '1.30'],
+  ])('is advised for %s on %s, before the other formats', (uri, version) => {
+    const advised = names(summaryOf(uri, {}, RARE, version));
+    expect(advised).toContain('watch');
+    expect(advised.indexOf('watch')).toBeLessThan(advised.indexOf('protobuf'));
+  });
+
+  it.each([
+    ['the cache serves', 'pods?limit=500', RARE],
+    ['is for an earlier state', 'events?limit=500&resourceVersion=7', RARE],
+    ['continues another', 'events?limit=500&continue=TOKEN', RARE],
+    ['names a watch already', WARNINGS, RARE],
+    ['is small', 'events', { keys: 3, bytesPerKey: exactly(600) }],
+  ])('is not added for a list that %s', (_, uri, known) => {
+    expect(names(summaryOf(uri, {}, known))).not.toContain('watch');
+  });
+});
+
+describe('a URL with a limit', () => {
+  const ONE_NODE = 'pods?fieldSelector=spec.nodeName%3Da&limit=20';
+  /** Every 50th of 4,000 Pods matches, so each of the four pages evaluates 1,000 keys. */
+  const at = Array.from({ length: 80 }, (_, i) => 50 * (i + 1));
+  const known: KnownObjects = {
+    keys: 4000,
+    bytesPerKey: exactly(2000),
+    matches: { kind: 'known', at },
+  };
+  const laterText = (version: string, objects = known, uri = ONE_NODE) =>
+    /Later pages.*/.exec(summaryOf(uri, {}, objects, version).toTheEnd.join('\n'))?.[0];
+
+  // Six doubling pages read 1,260 keys. That happens twice, and then 1,000 keys are left.
+  it.each([
+    ['1.30', 'Later pages read 3,520 keys from etcd.'],
+    ['1.32', 'Later pages read 3,520 keys from etcd.'],
+    [
+      '1.34',
+      'Later pages scan 6,000 Pods in the watch cache if it still has the revision. Otherwise they read 3,520 keys from etcd.',
+    ],
+    ['1.38', 'Later pages scan 3,002 Pods in the watch cache.'],
+  ])('gets the cost of its later pages on %s', (version, text) => {
+    expect(laterText(version)).toBe(text);
+  });
+
+  it('says without counts only if another store serves the later pages', () => {
+    expect(laterText('1.32', {})).toBe('Later pages come from etcd.');
+    expect(laterText('1.30', {})).toBeUndefined();
+    expect(laterText('1.38', {})).toBeUndefined();
+  });
+
+  it('gets no figure for its later pages if the matches are unknown', () => {
+    expect(laterText('1.30', { keys: 4000 })).toBeUndefined();
+  });
+
+  it('has no later pages if its limit holds all matches', () => {
+    expect(laterText('1.32', known, ONE_NODE.replace('20', '100'))).toBeUndefined();
+  });
+
+  it.each([
+    ['1.32', 'the later pages, which read 3,520 keys from etcd'],
+    ['1.34', 'the later pages, which read up to 3,520 keys from etcd'],
+  ])('is offered a limit that avoids the later pages on %s', (version, saves) => {
+    const [best] = summaryOf(ONE_NODE, {}, known, version).cheaper;
+    expect(best).toMatchObject({ name: 'largerPages', saves });
+  });
+
+  it.each([
+    ['its matches do not fit that limit', 'pods?limit=200', { ...known, keys: 900 }],
+    ['its objects are too large', ONE_NODE, { ...known, bytesPerKey: exactly(200_000) }],
+    ['it only asks if a match exists', ONE_NODE.replace('20', '1'), known],
+    ['its later pages read little', 'pods?limit=20', { ...known, keys: 60 }],
+  ])('is offered no larger limit if %s', (_, uri, objects) => {
+    expect(names(summaryOf(uri, {}, objects, '1.32'))).not.toContain('largerPages');
+  });
+
+  it('is not called small for its last page', () => {
+    const rest = { keys: 3, bytesPerKey: exactly(600) };
+    const late = summaryOf('events?limit=20&continue=TOKEN', {}, { ...rest, startsAtToken: true });
+    expect(late.answer).not.toContain('is small');
+    expect(summaryOf('events?limit=20', {}, rest).answer).toContain('is small');
+  });
 });

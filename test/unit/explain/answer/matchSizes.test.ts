@@ -11,6 +11,8 @@ import { explain } from '#explain/answer/explain';
 import { measureSource } from '#explain/answer/measureSource';
 import { servedBasis } from '#explain/answer/servedRun';
 import { summarize, type Summary } from '#explain/answer/summary';
+import { estimateCost } from '#explain/cost/estimateCost';
+import type { RequestCost } from '#explain/cost/model';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOfQuery } from '#explain/ways/explainRequest';
@@ -28,7 +30,8 @@ function summaryOf(query: string, stored: StoredKeys | undefined, facts = server
 
 const advisesLargerPages = ({ cheaper }: Summary): boolean =>
   cheaper.some(({ name }) => name === 'largerPages');
-const sentMegabytes = ({ cost }: Summary): number => cost!.sent.json!.likely / 1e6;
+const sentMegabytes = ({ sampled }: { sampled: RequestCost }): number =>
+  sampled.sent.json!.likely / 1e6;
 
 describe('a sample', () => {
   const group = (letter: string, length: number, bytes: number) =>
@@ -70,7 +73,11 @@ describe('a sample', () => {
     const source = new ApiServerSource({ get, close: () => undefined }, systemClock, budget);
     const options = { signal: new AbortController().signal, notice: () => undefined, isSizeCheck };
     const list = await measureSource(parse(query), source, facts, options);
-    return { ...summaryOf(query, list?.stored, facts), wholeReads };
+
+    // The cost by the sample's sizes, whether or not the summary trusts them.
+    const { known } = findBasis(parse(query), facts, list?.stored);
+    const sampled = estimateCost(parse(query), facts, known);
+    return { ...summaryOf(query, list?.stored, facts), sampled, wholeReads };
   }
 
   it.each(['-n shop', '-A'])('sizes large matches in three more lists, with %s', async (scope) => {
@@ -92,7 +99,7 @@ describe('a sample', () => {
     expect(sentMegabytes(await measure(url))).toBeCloseTo(0);
     const whole = await measure(`${url}&resourceVersion=0`);
     expect(sentMegabytes(whole)).toBeGreaterThan(1.5);
-    expect(whole.informer?.bytes?.likely).toBeGreaterThan(1e6);
+    expect(whole.informer).toEqual({ form: 'typed' });
   });
 
   it.each([
@@ -127,9 +134,36 @@ describe('a sample', () => {
   });
 
   it.each(['', '-l c'])('does not call ConfigMaps small if some are unread: %j', async (flag) => {
-    const { answer, cost } = await measure(`list configmaps -n shop ${flag}`);
-    expect(cost?.sent.json?.high).toBeLessThan(100_000);
+    const { answer, sampled } = await measure(`list configmaps -n shop ${flag}`);
+    expect(sampled.sent.json?.high).toBeLessThan(100_000);
     expect(answer).not.toContain('is small');
+  });
+
+  it('shows no size for ConfigMaps if some are unread, but still advises by it', async () => {
+    const { cost, costs, basis, missing, cheaper } = await measure('list configmaps -n shop', {
+      others: 3000,
+    });
+    expect(cost?.sent).toEqual({ objects: { likely: 46, low: 46, high: 46 } });
+    expect(costs.find(({ payer }) => payer === 'Client')?.text).toContain('size unknown');
+    expect(basis).toMatch(/objects have about 3(\.\d)? kB each, but others may be far larger/);
+    expect(missing).toBe('objectSize');
+    expect(cheaper.find(({ name }) => name === 'metadataOnly')?.saves).toMatch(/^about \d+.* kB/);
+  });
+
+  const stored = new Map([['configmaps', { keys: 46, bytes: 2_000_000 }]]);
+  it.each([
+    ['Pods', 'list pods -n shop', {}],
+    ['matches that were all read', 'list configmaps -n shop -l a', {}],
+    ['a check of the size', 'list configmaps -n shop', { isSizeCheck: true }],
+    [
+      'a mean from the metrics',
+      'list configmaps -n shop',
+      { facts: gatherFacts([{ origin, version: 'v1.34.3', stored }]) },
+    ],
+  ])('keeps the size for %s', async (_, query, options) => {
+    const { cost, sampled } = await measure(query, options);
+    expect(cost?.sent.json).toEqual(sampled.sent.json);
+    expect(cost?.sent.json?.likely).toBeGreaterThan(0);
   });
 
   it.each([

@@ -342,3 +342,50 @@ describe('a list with a continue token', () => {
     expect(sent.filter(({ query }) => query.has('labelSelector'))).toEqual([]);
   });
 });
+
+describe('a range that is too large to locate its matches', () => {
+  /** This budget holds the metadata of the four rare objects, but not of all. */
+  const SMALL_BUDGET = 50_000;
+  const sampleRare = (limit: number) =>
+    sample('pods', { labelSelector: 'rare', limit }, 10, SMALL_BUDGET);
+
+  it('counts the keys of the first page in one more request for one row', async () => {
+    const [counted, uncounted] = [await sampleRare(2), await sampleRare(0)];
+    expect(counted.firstPage).toEqual({ keys: 508, matched: 2 });
+    expect(counted.sent).toHaveLength(uncounted.sent.length + 1);
+
+    const { query, isMetadata } = counted.sent.at(-1)!;
+    expect([query.get('limit'), query.has('labelSelector'), isMetadata]).toEqual([
+      '1',
+      false,
+      true,
+    ]);
+  });
+
+  it('counts nothing if the matches cannot fill a page', async () => {
+    const [unfilled, uncounted] = [await sampleRare(5), await sampleRare(0)];
+    expect(unfilled.firstPage).toBeUndefined();
+    expect(unfilled.sent).toHaveLength(uncounted.sent.length);
+  });
+
+  it('gives the exact keys of the first page, and a range for all pages', async () => {
+    const request = { ...plainRequest('pods', '', 2n), labelSelector: 'rare' };
+    const asked = explainRequestOf(request);
+    const facts = gatherFacts([{ origin: { kind: 'context' }, version: 'v1.34.3' }]);
+    const { source } = recordedSource(10, SMALL_BUDGET);
+    const options = { signal: new AbortController().signal, notice: () => undefined };
+    const { stored } = (await measureSource(asked, source, facts, options))!;
+    const keysOf = (toEnd: boolean) =>
+      knownWork(planRequest({ ...asked, toEnd }, { ...facts, watchCache: false })!.likely, stored!)
+        .keys!;
+
+    // Pages of 2, 4, … 256 keys reach the 508th.
+    expect(keysOf(false)).toEqual(exactly(510));
+
+    // The next page evaluates 1,000 keys and reads 1,022. The last one reads the other 492.
+    const { low, high } = keysOf(true);
+    expect(low).toBeLessThanOrEqual(510 + 1022 + 492);
+    expect(high).toBeGreaterThanOrEqual(510 + 1022 + 492);
+    expect(low).toBeLessThan(high);
+  });
+});

@@ -1,0 +1,41 @@
+/** Advises a watch for a list that etcd serves on every call. */
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { readsEarlierState } from '#common/text/laterPages';
+import type { CheaperWay, RequestCost } from '#explain/cost/model';
+import type { CostedPlan } from '#explain/cost/plan';
+
+/** Adds the watch to a list's cheaper `ways`, before those that only change the format. */
+export function withWatch(
+  ways: readonly CheaperWay[],
+  plan: CostedPlan,
+  cost: RequestCost,
+): readonly CheaperWay[] {
+  if (!mayBeRepeated(plan) || plan.way === 'watchCache') return ways;
+
+  // A watch cannot show an earlier state.
+  if (readsEarlierState(plan.asked, false)) return ways;
+
+  const watch: CheaperWay = {
+    name: 'watch',
+    title: plan.asked.isKubectl ? 'List once, then watch with -w' : 'List once, then watch',
+    saves: 'reading etcd on every call',
+    changes: 'Helps only a program that repeats this list. It must keep the objects.',
+    format: 'json',
+    cost,
+  };
+  const at = ways.findIndex(({ format }) => format !== 'json');
+  return ways.toSpliced(at < 0 ? ways.length : at, 0, watch);
+}
+
+/** Whether a client lists the current objects of a range, and has no watch that we know of. */
+export function mayBeRepeated({ asked, kind, list }: CostedPlan): boolean {
+  if (kind !== 'list' && kind !== 'walk') return false;
+
+  // Such a command watches already, or lists only to delete.
+  if (asked.followedBy !== undefined) return false;
+
+  // An informer's first list is followed by its watch.
+  if (asked.resourceVersion === '0') return false;
+  if (isKeyPrefix(asked.resource) || !list.narrowed.recursive) return false;
+  return asked.from.kind === 'beginning';
+}
