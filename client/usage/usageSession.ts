@@ -6,7 +6,7 @@ import { bytesText, counted } from '#common/text/numbers';
 import { commands } from '#protocol/names';
 import { fits } from '#protocol/messages/schema';
 import type { SourceId } from '#protocol/connections/sources';
-import {
+import { remediesOf,
   CopyAction,
   isInside,
   rowBytes,
@@ -71,7 +71,7 @@ export class UsageSession extends ReportSession<UsageReport> {
         ? this.openObject(message.key)
         : this.readObjects(message.list));
     } else if (fits(CopyAction, message)) {
-      const remedy = this.report?.findings[0]?.advice[message.remedy];
+      const remedy = this.report && remediesOf(this.report)[message.remedy];
 
       // Without a last line break, a terminal waits for Enter.
       if (remedy?.commands) await env.clipboard.writeText(remedy.commands.join('\n'));

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import type { Advice } from '#protocol/reports/report';
-import {
+import { remediesOf,
   COUNT_ALL,
   type DatabaseSize,
   type UsageAction,
@@ -38,7 +38,10 @@ function UsagePage(page: PageProps<UsageReport, UsageAction>): VNode {
 
 function Body({ report, send }: UsageProps): VNode {
   const { health, verdict, blindSpots = [], tables, databases, notes, hasAlarm, blamed } = report;
-  const steps = report.findings[0]?.advice ?? [];
+  const steps = remediesOf(report);
+
+  // Findings on the members may come before the one on what fills etcd.
+  const lead = Math.max(0, report.findings.findIndex(({ advice }) => advice.length > 0));
 
   // With an alarm, the steps are too urgent for a fold.
   const findings = report.findings.map((each) => (hasAlarm ? { ...each, advice: [] } : each));
@@ -55,7 +58,7 @@ function Body({ report, send }: UsageProps): VNode {
   return (
     <>
       <HealthLine checks={health} />
-      <Cards findings={findings} buttons={(_, index) => index === 0 && compare} onCopy={copy} />
+      <Cards findings={findings} buttons={(_, index) => index === lead && compare} onCopy={copy} />
       <Paragraphs texts={[...verdict.slice(1), ...blindSpots]} />
       {hasQuota && files}
       {hasAlarm && steps.length > 0 && (

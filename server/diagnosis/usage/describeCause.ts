@@ -10,6 +10,7 @@ import type {
   EtcdUsage,
   FamilyTotals,
   GroupTotals,
+  HelmTotals,
   ObjectSum,
   RewrittenObject,
   UsedKey,
@@ -24,7 +25,9 @@ export interface CauseText extends Pick<Card, 'figures' | 'nextStep'> {
   /** The cause as a clause: no full stop, and lower case unless it starts with a name. */
   readonly clause: string;
   /** How to keep the cause from coming back. */
-  readonly advice?: string;
+  readonly advice?: string | undefined;
+  /** What to say instead if the database needs no repair. Set if the steps compact, defragment or delete. */
+  readonly withoutRepair?: Pick<CauseText, 'nextStep' | 'advice'>;
 }
 
 type Place = Pick<UsedKey, 'resource' | 'isOutside'>;
@@ -38,6 +41,9 @@ export const CLEAN_UP =
 const cleanUp = (objects: string): string =>
   `Ask the owner of the ${objects} which are unused. Back those up, then delete them; their volumes and the objects that they own may go too.`;
 const COMPACT = 'Check that compaction runs. Save a snapshot, then defragment.';
+const NO_REPAIR = { nextStep: 'The database is small, so it needs no repair.', advice: undefined };
+const COMPACT_STEP = { nextStep: COMPACT, withoutRepair: NO_REPAIR };
+const onlyAdvice = (text: string) => ({ nextStep: text, advice: text });
 
 export function describeCause(cause: UsageCause, usage: EtcdUsage): CauseText {
   switch (cause.kind) {
@@ -49,7 +55,7 @@ export function describeCause(cause: UsageCause, usage: EtcdUsage): CauseText {
     case 'largeObjects':
       return largeObjects(cause, usage);
     case 'family':
-      return family(cause.family, usage);
+      return 'releases' in cause.family ? helmReleases(cause.family, usage) : family(cause.family, usage);
     case 'namespace':
     case 'outsideRoot':
       return wholeGroup(cause.group, usage);
@@ -67,7 +73,7 @@ export function shareOfData(bytes: number, isExact: boolean, usage: EtcdUsage): 
 }
 
 /** Names a stored object or key, such as `ConfigMap team-03/operator-state`. */
-function objectName({ resource, namespace, name, isOutside }: UsedKey): string {
+export function objectName({ resource, namespace, name, isOutside }: UsedKey): string {
   if (isOutside) return `key ${plainText(name)}`;
 
   const path = namespace === '' ? name : `${namespace}/${name}`;
@@ -119,9 +125,6 @@ function writesText(object: RewrittenObject): string {
   return `${counted(writes, 'write')} of ${size}${by}${changesText(fields)}`;
 }
 
-/** Programs that write on behalf of others, and that a cluster cannot do without. */
-const CONTROL_PLANE = /\b(?:kube-(?:apiserver|controller-manager|scheduler)|kubelet|k3s)\b/;
-
 function stopText(writer: string | undefined, what: string, place: Place): string {
   // Such keys do not pass through the API server, so its audit log cannot name their writer.
   if (place.isOutside && !KNOWN_ROOTS.includes(place.resource)) {
@@ -132,9 +135,7 @@ function stopText(writer: string | undefined, what: string, place: Place): strin
     return `Find the client that keeps ${what}, and fix it. The audit log of the API server names it.`;
   }
 
-  const name = plainText(writer);
-  if (!CONTROL_PLANE.test(writer)) return `Fix ${name}, or stop it if nothing depends on it.`;
-  return `Find what makes ${name} keep ${what}, and fix that.`;
+  return `Find what makes ${plainText(writer)} keep ${what}, and fix that.`;
 }
 
 const writerFigure = (writer: string | undefined): string[] =>
@@ -148,8 +149,10 @@ function rewrittenObject(history: RewrittenObject, usage: EtcdUsage): CauseText 
   const { writer, writes, fields = [] } = history;
   const figures = [share, counted(writes, 'write')];
   if (fields.length === 1) figures.push(`only ${plainText(fields.join(''))} changes`);
-  if (history.isDeleted)
-    return { clause, title: `The deleted ${name} left its history`, figures, nextStep: COMPACT };
+  if (history.isDeleted) {
+    const title = `The deleted ${name} left its history`;
+    return { clause, title, figures, ...COMPACT_STEP };
+  }
 
   return {
     clause,
@@ -174,7 +177,7 @@ function whereText(
 }
 
 function manyHistories(
-  { kind, group, objects, example, bytes }: ManyHistories & { readonly bytes: number },
+  { kind, group, objects, example, isOneOff, bytes }: ManyHistories & { readonly bytes: number },
   usage: EtcdUsage,
 ): CauseText {
   const share = shareOfData(bytes, usage.isSnapshot, usage);
@@ -183,7 +186,7 @@ function manyHistories(
       clause: `history takes ${share}, spread over ${counted(Math.round(objects), 'object')} of several resources`,
       title: 'Old revisions of many resources make up most of the data',
       figures: [share, counted(Math.round(objects), 'object')],
-      nextStep: COMPACT,
+      ...COMPACT_STEP,
     };
   }
 
@@ -196,19 +199,31 @@ function manyHistories(
   const origin = main === undefined ? '' : ` (${plainText(main.name)})`;
   const subject = `${which}${origin}${whereText(group, bytesOf, usage)}`;
   const text = example ? `, such as ${plainText(example.name)} with ${writesText(example)}` : '';
-  const [state, action] = isDeleted ? ['deleted', 'creating'] : ['rewritten', 'rewriting'];
-  const stop = stopText(example?.writer, `${action} ${plainText(group.resource)}`, group);
+  const resource = plainText(group.resource);
+  const clause = `the history of ${isDeleted ? 'deleted' : 'rewritten'} objects takes ${share}: ${subject}${text}`;
+  const figures = [share, subject, ...writerFigure(example?.writer)];
+  if (isDeleted) {
+    // They may come from a single clean-up, so this advice has a condition.
+    const stop = stopText(example?.writer, `creating ${resource}`, group);
+    const advice = `If such objects still come and go, ${lowerFirst(stop)}`;
+    const title = `Deleted ${resource} left their history`;
+    const withoutRepair = { ...NO_REPAIR, advice };
+    return { clause, advice, title, figures, nextStep: COMPACT, withoutRepair };
+  }
+
+  if (isOneOff)
+    return { clause, title: `Updated ${resource} left their history`, figures, ...COMPACT_STEP };
+
   return {
-    clause: `the history of ${state} objects takes ${share}: ${subject}${text}`,
-    // Deleted objects may come from a single clean-up, so this advice has a condition.
-    advice: isDeleted ? `If such objects still come and go, ${lowerFirst(stop)}` : stop,
-    title: isDeleted
-      ? `Deleted ${plainText(group.resource)} left their history`
-      : `Many ${plainText(group.resource)} are rewritten again and again`,
-    figures: [share, subject, ...writerFigure(example?.writer)],
-    nextStep: isDeleted ? COMPACT : stopText(example?.writer, 'writing', group),
+    clause,
+    advice: stopText(example?.writer, `rewriting ${resource}`, group),
+    title: `Many ${resource} are rewritten again and again`,
+    figures,
+    nextStep: stopText(example?.writer, 'writing', group),
   };
 }
+
+const KEEP_OUTSIDE = 'Ask the owner to keep the content outside of etcd.';
 
 function largeObjects(
   { group, sum }: Extract<UsageCause, { kind: 'largeObjects' }>,
@@ -220,6 +235,9 @@ function largeObjects(
   const which = objectsText(sum.objects, group, !group.isSampled);
   const size = sum === group.huge ? 'huge' : 'large';
   const where = whereText(group, (each) => each[size].bytes, usage);
+
+  // A CRD's schema can be kept nowhere else.
+  const isDefinition = group.resource.startsWith('customresourcedefinitions.');
   return {
     clause:
       sum.objects === 1
@@ -235,8 +253,30 @@ function largeObjects(
       ...(sum.objects === 1 ? [] : [`${which} of ${sizesText(sum)}${where}`]),
       ...writerFigure(sum.writer),
     ],
-    nextStep:
-      'Ask the owner to keep the content outside of etcd. Back up an object before you delete it.',
+    nextStep: `${KEEP_OUTSIDE} Back up an object before you delete it.`,
+    withoutRepair: isDefinition ? NO_REPAIR : onlyAdvice(KEEP_OUTSIDE),
+  };
+}
+
+/** Helm keeps this many revisions by default. */
+const HELM_DEFAULT = 10;
+const FEW_REVISIONS = 3;
+
+function helmReleases(all: HelmTotals, usage: EtcdUsage): CauseText {
+  const { live, isSampled, namespace, revisionsEach } = all;
+  const share = shareOfData(live.bytes, !isSampled, usage);
+  const where = namespace === '' ? '' : ` in ${plainText(namespace)}`;
+  const releases = `${thousands(all.releases)} Helm releases${where}`;
+  const which = `${objectsText(live.objects, all, !isSampled)} of ${sizesText(live)}`;
+
+  // Helm's own limit saves little if the releases are near it already.
+  const flag = `--history-max ${revisionsEach > 1.5 * HELM_DEFAULT ? HELM_DEFAULT : FEW_REVISIONS}`;
+  return {
+    clause: `the revisions of ${releases} take ${share}: ${which}`,
+    advice: `Add ${flag} to the next upgrade of each release. You then cannot roll back to older revisions.`,
+    title: `${releases} keep many revisions`,
+    figures: [share, which],
+    nextStep: `Add ${flag} to their next upgrades, which drops the older revisions.`,
   };
 }
 
@@ -273,6 +313,7 @@ function family(found: FamilyTotals, usage: EtcdUsage): CauseText {
     title: `${plainText(resource.replace(/^(\w+)\..*/, '$1'))} ${name} pile up${where}`,
     figures,
     nextStep: CLEAN_UP,
+    withoutRepair: onlyAdvice('If their number keeps growing, find what creates them.'),
   };
 }
 
@@ -305,6 +346,7 @@ function wholeGroup(group: GroupTotals, usage: EtcdUsage): CauseText {
     title: `${name} make up most of the data`,
     figures: [share, `${which}${where}`, ...writerFigure(live.writer)],
     nextStep: CLEAN_UP,
+    withoutRepair: NO_REPAIR,
   };
 }
 
@@ -315,7 +357,7 @@ export function describeFreeSpace({ sizeBytes, inUseBytes }: DatabaseUsage): Cau
   const share = `${shareText(bytes, sizeBytes)} of the database file (${bytesText(bytes)})`;
   const clause = `free space takes ${share}, and only defragmenting returns it`;
   const title = 'Much of the database file is free space';
-  return { clause, title, figures: [share], nextStep: DEFRAGMENT };
+  return { clause, title, figures: [share], nextStep: DEFRAGMENT, withoutRepair: NO_REPAIR };
 }
 
 /** Words the cause for a database that uses much more space than the objects that we found. */
@@ -335,5 +377,6 @@ function unexplainedSpace(
     title: 'The objects do not explain the space in use',
     figures: [`${inUse} in use`, `${found} found`],
     nextStep: isSnapshot ? DEFRAGMENT : 'Measure a snapshot, which shows all history.',
+    ...(isSnapshot && { withoutRepair: NO_REPAIR }),
   };
 }

@@ -40,6 +40,18 @@ export function judgeRoom({ databases, members, isKine }: Cluster): Room {
   return members.length === 0 || members.some(isUnread) ? 'partial' : 'enough';
 }
 
+/** A smaller database is not worth the risk of a repair: this is 5 % of etcd's default quota. */
+export const MIN_REPAIRED_BYTES = 100_000_000;
+
+/** Whether every member is known to be small and healthy, so that nothing needs compacting, defragmenting or deleting. */
+export function needsNoRepair(cluster: Cluster): boolean {
+  const { databases, members, alarms, lacksAlarms, memberErrors = [] } = cluster;
+  const isSmall = databases.every(({ sizeBytes }) => sizeBytes < MIN_REPAIRED_BYTES);
+  const isKnown = databases.length > 0 && !members.some(isUnread) && lacksAlarms !== true;
+  const isHealthy = alarms.length + memberErrors.length === 0 && judgeRoom(cluster) !== 'tight';
+  return isSmall && isKnown && isHealthy;
+}
+
 /** Whether a database's size limit is known: its quota, its provider's, or etcd's default if it fits within that. */
 export const hasKnownLimit = (
   { sizeBytes, quotaBytes }: Pick<DatabaseUsage, 'sizeBytes'> & Partial<DatabaseUsage>,

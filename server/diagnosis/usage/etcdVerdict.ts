@@ -13,10 +13,12 @@ import {
   findTrouble,
   hasKnownLimit,
   judgeRoom,
+  needsNoRepair,
   type Trouble,
 } from './describeTrouble';
 import { findCauses, type UsageCause } from './findCauses';
 import { findDoubts } from './findDoubts';
+import { findHugeObject } from './findHugeObject';
 import { describeCompaction, planMaintenance } from './maintenance';
 
 export interface EtcdVerdict {
@@ -24,7 +26,7 @@ export interface EtcdVerdict {
   /** `trouble` only with an alarm, a member's error or a nearly full database, whatever takes the space. */
   readonly status: Status;
   readonly health: readonly HealthCheck[];
-  /** The first finding after the members' errors carries all remedies. */
+  /** The first finding on etcd's room or what fills it carries all remedies. */
   readonly findings: readonly Finding[];
   /** What we could not see of an alarm, a damaged snapshot or the keys. With a finding, these also end `sentences`. */
   readonly blindSpots: readonly string[];
@@ -65,31 +67,27 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const causes = findCauses(usage)
     .filter(({ kind }) => kind !== 'freeSpace' || !usage.isDamaged)
     .slice(0, MAX_CAUSES);
-  const described = causes.map((cause) => describeCause(cause, usage));
+  const isSmall = needsNoRepair(usage) && !lacksStatus(usage);
+  const described = causes.map((cause) => adaptSteps(describeCause(cause, usage), usage, isSmall));
   const found = findTrouble(usage, isSnapshot);
+  const huge = findHugeObject(usage);
   const memberTroubles = findMemberTroubles(usage);
   const trouble = [...memberTroubles, found].flatMap((each) => each?.clause ?? []).join(', ');
-  const opening = trouble === '' && causes.length === 0 ? unreadClause(usage) : trouble;
+  const isQuiet = trouble === '' && causes.length === 0;
+  const opening = isQuiet ? (huge?.clause ?? unreadClause(usage)) : trouble;
   const [first = '', ...others] =
     described.length > 0 ? described.map(({ clause }) => clause) : noCause(usage, opening);
   const sentences = [opening === '' ? first : `${opening}, and ${first}`, ...others].map(
     asSentence,
   );
+  if (huge && !isQuiet) sentences.push(huge.finding.summary);
   const blindSpots = [
     ...describeAlarmGaps(usage, isSnapshot).map(asSentence),
     ...describeReadGaps(usage),
   ];
   if (usage.isDamaged) blindSpots.push(DAMAGED);
-  const advice = new Set(described.flatMap((each) => each.advice ?? []));
-  const steps = maintenanceSteps(causes, usage);
-  if (steps.length === 0 && advice.size > 0 && !usage.isKine) advice.add(DELETING);
-  const prevention = advice.size === 0 ? [] : [{ text: [...advice].join(' '), commands: [] }];
   const outsideBytes = sum(groups.map(({ isOutside, live }) => (isOutside ? live.bytes : 0)));
-  const remedies = [
-    ...(hasAlarm(usage.alarms, 'CORRUPT') ? [REPAIR] : []),
-    // If the data fits, allow writes again first. Otherwise stop the cause before freeing space.
-    ...(fitsDespiteAlarm(usage) ? [...steps, ...prevention] : [...prevention, ...steps]),
-  ];
+  const remedies = isSmall ? adviseSmall(causes, described, usage) : adviseRepairs(causes, described, usage);
   const isPart = usage.isNarrowed || usage.cut !== undefined;
 
   // A part of the keys cannot be checked against the space in use.
@@ -99,6 +97,8 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const findings = memberTroubles.map(({ finding }) => finding);
   if (lead)
     findings.push({ ...lead, summary: sentences[0] ?? '', evidence, advice: remedies }, ...rest);
+  if (huge) findings.push(huge.finding);
+  findings.sort((a, b) => Number(a.severity === 'note') - Number(b.severity === 'note'));
   return {
     cause: causes[0]?.kind ?? 'none',
     status: trouble !== '' ? 'trouble' : quietStatus(usage, doubts),
@@ -184,7 +184,8 @@ function describeFindings(
   }));
   if (trouble === undefined) return findings;
 
-  const { lacksRoom, clause, ...card } = trouble;
+  const { lacksRoom, clause, ...stated } = trouble;
+  const card = usage.isSnapshot ? checkingLiveFirst(stated) : stated;
   const [first, ...others] = findings;
 
   // A part of the keys need not be what fills etcd.
@@ -253,9 +254,61 @@ const HISTORY_CAUSES: readonly UsageCause['kind'][] = [
   'deletedObjects',
 ];
 
+const isHistory = ({ kind }: UsageCause): boolean => HISTORY_CAUSES.includes(kind);
+
+const CHECK_LIVE: Advice = {
+  text: 'A backup shows the past. Check the live etcd first, and go on only if it still has this problem.',
+  commands: ['etcdctl endpoint status --cluster -w table'],
+};
+
+const checkingLiveFirst = <Step extends Pick<CauseText, 'nextStep'>>(step: Step): Step => ({
+  ...step,
+  nextStep: `Check the live etcd first. ${step.nextStep}`,
+});
+
+/** Drops a cause's repair if the database is small, and makes it wait for the live etcd if this is a backup. */
+function adaptSteps(text: CauseText, { isSnapshot }: EtcdUsage, isSmall: boolean): CauseText {
+  if (text.withoutRepair === undefined) return text;
+  if (isSmall) return { ...text, ...text.withoutRepair };
+  return isSnapshot ? checkingLiveFirst(text) : text;
+}
+
+/** Joins the advice on how to keep the causes from coming back. */
+function prevent(described: readonly CauseText[], ...closing: string[]): Advice[] {
+  const advice = new Set(described.flatMap((each) => each.advice ?? []));
+  return advice.size === 0 ? [] : [{ text: [...advice, ...closing].join(' '), commands: [] }];
+}
+
+/** The remedies for a small and healthy database, which only keep it from growing. */
+function adviseSmall(
+  causes: readonly UsageCause[],
+  described: readonly CauseText[],
+  usage: EtcdUsage,
+): Advice[] {
+  const remedies = prevent(described);
+  if (causes.some(isHistory)) remedies.push({ text: describeCompaction(usage), commands: [] });
+  return remedies;
+}
+
+function adviseRepairs(
+  causes: readonly UsageCause[],
+  described: readonly CauseText[],
+  usage: EtcdUsage,
+): Advice[] {
+  const steps = maintenanceSteps(causes, usage);
+  const prevention =
+    steps.length === 0 && !usage.isKine ? prevent(described, DELETING) : prevent(described);
+  const remedies = [
+    ...(hasAlarm(usage.alarms, 'CORRUPT') ? [REPAIR] : []),
+    // If the data fits, allow writes again first. Otherwise stop the cause before freeing space.
+    ...(fitsDespiteAlarm(usage) ? [...steps, ...prevention] : [...prevention, ...steps]),
+  ];
+  return usage.isSnapshot && remedies.length > 0 ? [CHECK_LIVE, ...remedies] : remedies;
+}
+
 function maintenanceSteps(causes: readonly UsageCause[], usage: EtcdUsage): Advice[] {
   const { isSnapshot } = usage;
-  if (causes.some(({ kind }) => HISTORY_CAUSES.includes(kind))) {
+  if (causes.some(isHistory)) {
     const compaction = describeCompaction(usage);
     return planMaintenance(usage, { frees: 'history', compaction, isSnapshot });
   }

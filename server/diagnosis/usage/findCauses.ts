@@ -1,10 +1,12 @@
 /** Decides what stands out. docs/limits.md shows the thresholds. */
 import {
+  findMainWriter,
   MIN_EXAMPLES,
   type DatabaseUsage,
   type EtcdUsage,
   type FamilyTotals,
   type GroupTotals,
+  type HelmTotals,
   type ObjectSum,
   type RewrittenObject,
 } from '#protocol/reports/etcdUsage';
@@ -12,7 +14,7 @@ import {
 export type UsageCause = { readonly bytes: number } & (
   | { readonly kind: 'rewrittenObject'; readonly object: RewrittenObject }
   | { readonly kind: 'largeObjects'; readonly group: GroupTotals; readonly sum: ObjectSum }
-  | { readonly kind: 'family'; readonly family: FamilyTotals }
+  | { readonly kind: 'family'; readonly family: FamilyTotals | HelmTotals }
   | { readonly kind: 'namespace' | 'outsideRoot'; readonly group: GroupTotals }
   | ManyHistories
   | { readonly kind: 'freeSpace' | 'unknown'; readonly database: DatabaseUsage }
@@ -23,7 +25,10 @@ export interface ManyHistories {
   /** Undefined if no resource stands out. */
   readonly group: GroupTotals | undefined;
   readonly objects: number;
+  /** One of the objects of the writer of most. Undefined if no writer is that. */
   readonly example: RewrittenObject | undefined;
+  /** Most objects were written only a few times, as by a migration. */
+  readonly isOneOff: boolean;
 }
 
 /** An object's writes, without its current revision. */
@@ -36,9 +41,15 @@ export const USAGE_SHARE = { unusual: 0.1, busy: 0.3, usual: 0.6 } as const;
 export const MIN_BYTES = 5_000_000;
 const MIN_LIVE_BYTES = 1_000_000;
 const MIN_WRITES = 10;
+/** Up to this many writes are the usual start of an object's life: its creation, a finalizer, a status. */
+const MAX_ONE_OFF_WRITES = 3;
 const MAX_FEW_OBJECTS = 25;
 /** Twice the revisions that Helm keeps by default. */
 export const MIN_HELM_REVISIONS = 20;
+/** With fewer revisions of each release, a limit would save too little. */
+const MIN_REVISIONS_EACH = 5;
+/** One release with this share of Helm's revisions is the cause by itself. */
+const MAIN_RELEASE_SHARE = 0.7;
 export const MIN_FLOOD = 1000;
 export const MIN_FREE_SHARE = 0.4;
 /** Pages are partly empty, so data may take up to this many times its bytes. */
@@ -100,8 +111,12 @@ function manyHistories(
     if (!isDeleted && ROUTINE.test(resource) && bytes < 3 * group.live.bytes) return [];
 
     // A hot key has its own finding, so it is no example of the others.
-    const example = named.some(({ key }) => key === sum.largest?.key) ? undefined : sum.largest;
-    return [{ kind, bytes, group, objects: sum.objects - named.length, example }];
+    const typical = (sum.typical ?? []).filter(({ key }) => !named.some((one) => one.key === key));
+    const writer = typical.length < MIN_EXAMPLES ? undefined : findMainWriter(typical);
+    const example = typical.find((each) => writer !== undefined && each.writer === writer);
+    const oneOffs = typical.filter(({ writes }) => writes <= MAX_ONE_OFF_WRITES);
+    const isOneOff = oneOffs.length > typical.length / 2;
+    return [{ kind, bytes, group, objects: sum.objects - named.length, example, isOneOff }];
   });
 }
 
@@ -110,7 +125,8 @@ function spreadHistory({ all }: EtcdUsage, hot: readonly RewrittenObject[]): Usa
   if (bytes < MIN_BYTES || bytes < USAGE_SHARE.usual * all.bytes) return [];
 
   const objects = all.rewritten.objects + all.deleted.objects - hot.length;
-  return [{ kind: 'rewrittenObjects', bytes, group: undefined, objects, example: undefined }];
+  const spread = { bytes, group: undefined, objects, example: undefined, isOneOff: false };
+  return [{ kind: 'rewrittenObjects', ...spread }];
 }
 
 /**
@@ -128,7 +144,7 @@ function currentObjects(usage: EtcdUsage, group: GroupTotals): UsageCause[] {
   if (isOutside && usage.total.keys === 0) return [];
   if (isOutside) return has(bytes, USAGE_SHARE.busy) ? [{ kind: 'outsideRoot', bytes, group }] : [];
 
-  const found = families
+  const found = [...manyReleases(usage), ...families]
     .filter((family) => family.resource === resource && isBacked(family.live))
     .filter((family) => has(family.live.bytes, familyShare(family)))
     .map((family) => ({ kind: 'family' as const, bytes: family.live.bytes, family }));
@@ -156,13 +172,27 @@ function currentObjects(usage: EtcdUsage, group: GroupTotals): UsageCause[] {
   ];
 }
 
+/** Helm's revisions as one cause, if they are many, and no single release has most of them. */
+function manyReleases({ helm = [], families }: EtcdUsage): HelmTotals[] {
+  return helm.filter(({ resource, live, revisionsEach }) => {
+    const releases = families.filter((each) => each.kind === 'helm' && each.resource === resource);
+    const hasMain = releases.some((each) => each.live.bytes >= MAIN_RELEASE_SHARE * live.bytes);
+    return !hasMain && revisionsEach >= MIN_REVISIONS_EACH;
+  });
+}
+
 const isBacked = ({ examples, objects }: ObjectSum): boolean =>
   examples >= Math.min(MIN_EXAMPLES, objects);
 
 const isFew = (sum: ObjectSum, group: GroupTotals): boolean =>
   sum === group.huge || sum.objects <= MAX_FEW_OBJECTS;
 
-function familyShare({ kind, live: { objects } }: FamilyTotals): number {
+function familyShare(family: FamilyTotals | HelmTotals): number {
+  if ('releases' in family)
+    return family.revisionsEach >= MIN_HELM_REVISIONS ? USAGE_SHARE.unusual : USAGE_SHARE.busy;
+
+  const { kind } = family;
+  const { objects } = family.live;
   if (kind === 'helm' && objects >= MIN_HELM_REVISIONS) return USAGE_SHARE.unusual;
   if (objects < MIN_FLOOD) return USAGE_SHARE.usual;
   return kind === 'events' ? USAGE_SHARE.unusual : USAGE_SHARE.busy;

@@ -5,7 +5,7 @@ import { asSentence } from '#common/text/sentences';
 import type { Cluster } from '#protocol/reports/etcdUsage';
 import type { Advice, Finding, HealthCheck, Status } from '#protocol/reports/report';
 import { describeFreeSpace } from './describeCause';
-import { checkCluster, findTrouble, judgeRoom } from './describeTrouble';
+import { checkCluster, findTrouble, judgeRoom, needsNoRepair } from './describeTrouble';
 import { findFreeSpace } from './findCauses';
 import { planMaintenance } from './maintenance';
 
@@ -34,7 +34,9 @@ const DISARM: Advice = {
   commands: ['etcdctl alarm list'],
 };
 
-export function judgeMembers(cluster: Cluster & { readonly lacksLeader: boolean }): MemberVerdict {
+type Members = Cluster & { readonly lacksLeader: boolean; readonly lacksFiles: boolean };
+
+export function judgeMembers(cluster: Members): MemberVerdict {
   const files = judgeFiles(cluster);
   if (!cluster.lacksLeader) return files;
 
@@ -47,10 +49,12 @@ export function judgeMembers(cluster: Cluster & { readonly lacksLeader: boolean 
 }
 
 /** Judges the members' database files by their alarms, their quota and their free space. */
-function judgeFiles(cluster: Cluster): MemberVerdict {
+function judgeFiles(cluster: Members): MemberVerdict {
   const trouble = findTrouble(cluster, false);
   const space = findFreeSpace(cluster.databases);
-  const free = space && describeFreeSpace(space);
+  const isSmall = needsNoRepair(cluster) && !cluster.lacksFiles;
+  const described = space && describeFreeSpace(space);
+  const free = described && isSmall ? { ...described, ...described.withoutRepair } : described;
   const health = checkCluster(cluster);
   const isUnknown = judgeRoom(cluster) === 'unknown';
   const quietStatus = isUnknown ? 'unknown' : 'healthy';
@@ -75,7 +79,7 @@ function judgeFiles(cluster: Cluster): MemberVerdict {
   const sentence = asSentence(cause ? `${card.clause}, and ${cause.clause}` : card.clause);
 
   // The input does not say where the members take commands.
-  const needs = { frees: free && 'freeSpace', compaction: '', isSnapshot: true } as const;
+  const needs = { frees: free && !isSmall ? 'freeSpace' : undefined, compaction: '', isSnapshot: true } as const;
 
   // A full etcd has probably raised an alarm, even if this input shows none.
   const mayHaveAlarm = card.severity === 'error' && cluster.alarms.length === 0;

@@ -103,14 +103,26 @@ export interface RewrittenObject extends UsedKey {
 }
 
 /** Figures of a sample are weighted, so they may be fractions. */
-export interface ObjectSum<Example = LargeObject> {
+export interface ObjectSum {
   readonly objects: number;
   /** The number of objects that were read. */
   readonly examples: number;
   readonly bytes: number;
-  readonly largest?: Example | undefined;
-  /** Who wrote the most bytes (`large`, `huge`: the largest object). Only for a large sum. */
+  readonly largest?: LargeObject | undefined;
+  /** Who wrote the most bytes. Only for a large sum. */
   readonly writer?: string | undefined;
+}
+
+export interface HistorySum extends Pick<ObjectSum, 'objects' | 'examples' | 'bytes'> {
+  /** A few objects at even steps through the bytes, so one may come twice. Only for a large sum. */
+  readonly typical?: readonly RewrittenObject[];
+}
+
+/** The writer of most of these objects, if there is one. */
+export function findMainWriter(typical: readonly RewrittenObject[]): string | undefined {
+  const isMain = ({ writer }: RewrittenObject): boolean =>
+    typical.filter((each) => each.writer === writer).length > typical.length / 2;
+  return typical.find(isMain)?.writer;
 }
 
 /** Minimum sampled values for a finding: a single one says little about the other objects. */
@@ -122,8 +134,8 @@ export interface KeyTotals {
   readonly historyBytes: number;
   readonly isSampled: boolean;
   readonly live: ObjectSum;
-  readonly rewritten: ObjectSum<RewrittenObject>;
-  readonly deleted: ObjectSum<RewrittenObject>;
+  readonly rewritten: HistorySum;
+  readonly deleted: HistorySum;
 }
 
 /** A resource, one of its namespaces, or a prefix outside of the root. */
@@ -145,6 +157,13 @@ export interface FamilyTotals extends KeyTotals, FamilyOrigin, Omit<UsedKey, 'ke
   readonly writer: string | undefined;
 }
 
+/** The revisions of all Helm releases in one resource. */
+export interface HelmTotals extends FamilyTotals {
+  readonly releases: number;
+  /** The revisions that a release keeps, weighted so that many releases with one hide none with many. */
+  readonly revisionsEach: number;
+}
+
 /** Each list is sorted largest first. The lists of objects and families are cut off. */
 export interface Breakdown {
   /** Includes the keys outside of the storage root. */
@@ -152,6 +171,7 @@ export interface Breakdown {
   readonly groups: readonly GroupTotals[];
   readonly namespaces: readonly GroupTotals[];
   readonly families: readonly FamilyTotals[];
+  readonly helm?: readonly HelmTotals[];
   /** The largest values that were read: a sample may miss larger ones. */
   readonly largestObjects: readonly LargeObject[];
   readonly mostRewritten: readonly RewrittenObject[];

@@ -11,7 +11,7 @@ import {
   type TypeOf,
 } from '../messages/schema';
 import type { RewrittenObject, UsedKey } from './etcdUsage';
-import type { Report, Row, Table } from './report';
+import type { Advice, Report, Row, Table } from './report';
 
 /** The list that returns the objects of a row. */
 const RowList = record({ resource: text(MAX_NAME_LENGTH), namespace: text(MAX_NAME_LENGTH) });
@@ -78,7 +78,10 @@ export interface OpenedRow {
   readonly failure?: string;
 }
 
-/** The usage of an etcd, a snapshot or an API server. The first finding has all remedies. */
+export const remediesOf = ({ findings }: Pick<Report, 'findings'>): Advice[] =>
+  findings.flatMap(({ advice }) => advice);
+
+/** The usage of an etcd, a snapshot or an API server. One finding has all remedies. */
 export interface UsageReport extends Report {
   /** The first table has the resources. */
   readonly tables: readonly Table<UsageItem>[];

@@ -163,6 +163,24 @@ describe('the first sentence', () => {
     expect((await explain()).first).toMatch(/^The revisions of Helm release cart in shop .* 60 /);
   });
 
+  it.each([
+    [20, 30, 10],
+    [60, 10, 3],
+  ])('sums %d Helm releases of %d revisions, and advises %d', async (releases, revisions, max) => {
+    times(releases * revisions, (i) => {
+      const name = `sh.helm.release.v1.app.v${Math.floor(i / releases) + 1}`;
+      put(`/registry/secrets/team-${i % releases}/${name}`, 'x'.repeat(10_000));
+    });
+    const { first, remedies } = await explain();
+    expect(first).toMatch(`The revisions of ${releases} Helm releases take `);
+    expect(remedies[0]?.text).toContain(`--history-max ${max} `);
+  });
+
+  it('advises no limit for Helm releases of two revisions', async () => {
+    times(600, (i) => put(`/registry/secrets/a/sh.helm.release.v1.r${i >> 1}.v${i}`, 'x'.repeat(1e4)));
+    expect((await explain()).text).not.toContain('--history-max');
+  });
+
   it('names the reason and reporter of an Event flood', async () => {
     const event = { reason: 'Denied', source: { component: 'guard' }, message: 'm'.repeat(4000) };
     times(1500, (i) => write(`events/n${i % 9}/pod${i}.17a`, 'Event', event));
@@ -188,7 +206,7 @@ describe('the first sentence', () => {
 
   it('names free space, and advises only defragmenting', async () => {
     times(100, (i) => writeMap(`shop/tenant-${i}`, 20_000));
-    const { first, remedies } = await explain({ dbSizeBytes: 90_000_000n });
+    const { first, remedies } = await explain({ dbSizeBytes: 100_000_000n });
     expect(remedies).toHaveLength(1);
     expect(first).toMatch(/^Free space takes .* only defragmenting returns it/);
     expect(remedies.flatMap(({ commands }) => commands)).toEqual([
@@ -236,9 +254,44 @@ describe('the writer', () => {
     expect(family).toMatchObject({ writer: 'ticker', exact: true });
   });
 
-  it('is not to be stopped if it is part of the control plane', async () => {
-    times(50, (i) => writeAs('kube-controller-manager', 'ops/state', 20_000, i));
-    expect((await explain()).remedies[0]?.text).toMatch(/^Find what makes kube-controller-manager/);
+  it('is not a person who edits after a loop, however many other writes came before', async () => {
+    writeAs('looper', 'ops/state', 20_000);
+    times(1000, (i) => write(`pods/web/q${i}`, 'Pod', {}));
+    times(100, (i) => writeAs('looper', 'ops/state', 20_000, i));
+    let last = 0n;
+    times(9, (i) => (last = writeAs('kubectl-edit', 'ops/state', 20_001 + i, 99)));
+    const { first, mostRewritten } = await explain();
+    expect(first).toMatch(/ by looper, and only data.tick changes\.$/);
+    expect(mostRewritten[0]?.revisions).toEqual([String(last - 1n), String(last)]);
+  });
+
+  it('of many histories is not that of the largest', async () => {
+    times(6, (tick) => times(60, (i) => writeAs('looper', `ci/part-${i}`, 20_000, tick)));
+    times(4, (tick) => writeAs('helm', 'ci/dashboard', 90_000, tick));
+    const { first, text } = await explain();
+    expect(first).toContain('by looper');
+    expect(text).toContain('Find what makes looper keep writing');
+  });
+
+  it('of many histories is unknown if no program wrote most', async () => {
+    times(6, (tick) => times(60, (i) => writeAs(`app-${i}`, `ci/part-${i}`, 20_000, tick)));
+    const { first, remedies, families } = await explain();
+    expect(first).not.toContain('app-');
+    expect(remedies[0]?.text).toMatch(/^Find the client that keeps rewriting configmaps/);
+    expect(families[0]).toMatchObject({ writer: null });
+  });
+
+  it('of large objects is not that of the largest', async () => {
+    times(9, (i) => writeAs('many', `a/large-${i}`, 800_000));
+    writeAs('one', 'a/largest', 900_000);
+    expect((await explain()).first).toMatch(/ written by many\.$/);
+  });
+
+  it('is not blamed for updating each object once', async () => {
+    times(2, (tick) => times(300, (i) => writeAs('migrator', `ci/part-${i}`, 20_000, tick)));
+    const { text, remedies } = await explain();
+    expect(text).toContain('Updated configmaps left their history');
+    expect(remedies.map((each) => each.text).join()).not.toContain('migrator');
   });
 
   it('of a key outside of the root is not in the audit log', async () => {
@@ -289,7 +342,7 @@ describe('alarms', () => {
     });
     expect(first).toMatch(/^etcd is full .*NOSPACE.*ConfigMap ops\/state/);
     expect(alarms).toEqual([{ alarm: 'NOSPACE', memberId: 'ff' }]);
-    expect(remedies[0]?.text).toMatch(/^Fix ticker/);
+    expect(remedies[0]?.text).toMatch(/^Find what makes ticker/);
     expect(remedies.flatMap(({ commands }) => commands).join('\n')).toMatch(
       /^export rev=.* endpoint status .*\n.* compact --physical "\$rev"\n.* defrag\n.* alarm disarm$/,
     );
@@ -331,6 +384,16 @@ describe('history on a live etcd', () => {
     times(50, (i) => writeMap('ops/state', 100_000, i));
     writeMap('ops/state', 10);
     expect((await explain()).mostRewritten[0]?.bytes).toBeGreaterThan(5_000_000);
+  });
+
+  it('uses the old sizes of objects that got a large status once, beside some that are rewritten', async () => {
+    times(200, (i) => writeMap(`ci/survey-${i}`, 10));
+    times(200, (i) => writeMap(`ci/survey-${i}`, 40_000));
+    times(3, (tick) => times(20, (i) => writeMap(`ops/state-${i}`, 10_000, tick)));
+    const { report, verdict } = await explain();
+    expect(report.total.historyBytes).toBeGreaterThan(400_000);
+    expect(report.total.historyBytes).toBeLessThan(550_000);
+    expect(verdict.cause).not.toMatch(/rewritten/);
   });
 
   it('uses the late sizes of an old object that grew at once', async () => {

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { asSentence } from '#common/text/sentences';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import { MIXED_REVISIONS, type EtcdUsage } from '#protocol/reports/etcdUsage';
-import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
+import { judgeEtcd, type EtcdVerdict } from '#diagnosis/usage/etcdVerdict';
+import { judgeMembers } from '#diagnosis/usage/memberVerdict';
 import { judgeServer } from '#diagnosis/usage/serverVerdict';
 import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
 import { expectShortCards } from '../shortCards';
@@ -11,10 +12,10 @@ import { expectShortCards } from '../shortCards';
 const QUOTA = 8 * 1024 ** 3;
 
 /** The history of one ConfigMap takes 90 % of the file. */
-function throughEtcd(sizeBytes: number, rest: Partial<EtcdUsage> = {}) {
+function throughEtcd(sizeBytes: number, rest: Partial<EtcdUsage> = {}, isDeleted = false) {
   const bytes = 0.9 * sizeBytes;
   const object = { resource: 'configmaps', namespace: 'ops', name: 'state', isOutside: false };
-  const history = { writes: 3000, bytes, isDeleted: false, writer: 'operator' };
+  const history = { writes: 3000, bytes, isDeleted, writer: 'operator' };
   const file = { sizeBytes, inUseBytes: sizeBytes, quotaBytes: QUOTA, oldBytes: undefined };
   return judgeEtcd(
     etcdUsage([resourceUsage('configmaps', 0.1 * sizeBytes, ['ops'], bytes)], {
@@ -92,4 +93,65 @@ it('keeps the blind spots in a verdict whose only finding is a missing leader', 
   expect(status).toBe('trouble');
   expect(findings).toHaveLength(1);
   expect(sentences.at(-1)).toBe(asSentence(MIXED_REVISIONS));
+});
+
+const SMALL = 99e6;
+const smallFile = { endpoint: 'a', sizeBytes: SMALL, inUseBytes: SMALL, oldBytes: undefined };
+const unread = { id: 'b', endpoint: undefined, clientUrl: 'http://b:1', isLeader: false };
+const commandsOf = ({ remedies }: EtcdVerdict): string =>
+  remedies.flatMap(({ commands = [] }) => commands).join('\n');
+
+it('keeps the finding and the other advice for a small and healthy database, but no repair', () => {
+  const verdict = throughEtcd(SMALL);
+  expect(verdict.findings[0]?.nextStep).toBe('Find what makes operator keep writing, and fix that.');
+  expect(verdict.remedies).toEqual([
+    { text: expect.stringMatching(/^Find what .* fix that\.$/) as string, commands: [] },
+    { text: expect.stringMatching(/^Compaction has never run/) as string, commands: [] },
+  ]);
+  expect(throughEtcd(SMALL, {}, true).findings[0]?.nextStep).toContain('needs no repair');
+});
+
+it.each<[string, number, Partial<EtcdUsage>]>([
+  ['of 100 MB', 100e6, {}],
+  ['near its quota', SMALL, { databases: [{ ...smallFile, quotaBytes: 110e6 }] }],
+  ['with an alarm', SMALL, { alarms: [{ alarm: 'NOSPACE', memberId: 'a1' }] }],
+  ['with an unread member', SMALL, { members: [unread] }],
+  ['with a silent endpoint', SMALL, { silent: ['b:1'] }],
+  ['of unknown size', SMALL, { databases: [] }],
+])('still repairs a database %s', (_, sizeBytes, rest) => {
+  expect(commandsOf(throughEtcd(sizeBytes, rest))).toContain('defrag');
+});
+
+it('advises no defragmenting for the status of small members, unless one is missing', () => {
+  const stepOf = (lacksFiles: boolean) => {
+    const databases = [{ ...smallFile, inUseBytes: 1e6, quotaBytes: QUOTA }];
+    const cluster = { databases, alarms: [], members: [], isKine: false, lacksLeader: false };
+    const [finding] = judgeMembers({ ...cluster, lacksFiles }).findings;
+    return JSON.stringify([finding?.nextStep, finding?.advice]);
+  };
+  expect(stepOf(false)).not.toContain('defrag');
+  expect(stepOf(true)).toContain('defrag');
+});
+
+it("says to check the live etcd before a backup's repairs", () => {
+  const full = throughEtcd(QUOTA, { isSnapshot: true }, true);
+  expect(full.remedies[0]?.text).toContain('Check the live etcd first');
+  expect(full.findings[0]?.nextStep).toMatch(/^Check the live etcd first\. Check that compaction/);
+  expectShortCards(full.findings);
+  expect(JSON.stringify(throughEtcd(QUOTA))).not.toContain('live etcd');
+  expect(JSON.stringify(throughEtcd(SMALL, { isSnapshot: true }))).not.toContain('live etcd');
+});
+
+it.each([
+  [1_540_000, false, 1],
+  [1_048_576, false, 0],
+  [2_000_000, false, 0],
+  [1_540_000, true, 0],
+])('warns of an object of %d bytes (kine: %s) %d times', (bytes, isKine, count) => {
+  const object = { resource: 'surveys.example.com', namespace: 'a', name: 'b', isOutside: false };
+  const rest = { largestObjects: [{ ...object, key: '/s', bytes }], isKine };
+  for (const { findings, sentences } of [throughEtcd(SMALL, rest), judgeEtcd(etcdUsage([], rest))]) {
+    expect(sentences.filter((each) => each.includes('limit for one write'))).toHaveLength(count);
+    expect(findings[0]?.severity === 'warning').toBe(count > 0);
+  }
 });

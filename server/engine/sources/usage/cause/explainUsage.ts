@@ -106,7 +106,10 @@ async function findGranted(from: StorageRead, prefix: string): Promise<Uint8Arra
 function startRange(totals: UsageTotals, history: HistoryReader): RangeVisitor {
   history.startRange?.();
   return {
-    onKey: (kv) => history.addKey?.(kv),
+    onKey: (kv) => {
+      totals.addKey(kv.key);
+      history.addKey?.(kv);
+    },
     onValue: (kv, weight) => {
       const origin = totals.addObject(kv, weight);
       history.addValue?.(kv, origin);

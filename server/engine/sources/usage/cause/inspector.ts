@@ -25,6 +25,8 @@ export const MAX_COMPARED = 8;
 const MIN_COMPARED = 3;
 const MAX_COMPARED_BYTES = 2_000_000;
 const MAX_FIELDS = 20;
+/** Reads in search of the middle of a live history. */
+const MAX_PROBES = 6;
 /** Keys whose write times are looked up. Each key takes extra reads. */
 const MAX_DATED_KEYS = 5;
 
@@ -41,9 +43,54 @@ export class Inspector {
   ) {}
 
   async describeWrites(history: KeyHistory): Promise<Writes> {
-    const found = this.writes.get(history.key) ?? this.compare(await this.readLast(history));
+    const found = this.writes.get(history.key) ?? (await this.inspect(history));
     this.writes.set(history.key, found);
     return found;
+  }
+
+  /**
+   * Compares the writes in the middle of a long history, or else the last ones. Whoever made most
+   * writes is in the middle, while the last ones may be those of a person who came to stop them.
+   */
+  private async inspect(history: KeyHistory): Promise<Writes> {
+    const { key, isDeleted, oldWrites, revisions = [] } = history;
+    const latest = isDeleted ? revisions : [0, ...revisions];
+    const count = Math.min(MAX_COMPARED, oldWrites + Number(!isDeleted));
+    const middle = oldWrites >= 2 * MAX_COMPARED ? await this.findMiddle(history) : undefined;
+    const typical = middle ? await this.readWrites(key, middle, MAX_COMPARED) : [];
+    const hasTypical = typical.length >= MIN_COMPARED;
+    const last = await this.readWrites(key, latest, hasTypical ? 2 : count);
+
+    const [newest, previous] = last;
+    return {
+      ...this.compare(hasTypical ? typical : last),
+      ...(newest &&
+        previous && { revisions: [String(previous.modRevision), String(newest.modRevision)] }),
+    };
+  }
+
+  /** Finds revisions near the middle of a key's writes, newest first. On a live etcd, it finds only the newest. */
+  private async findMiddle(history: KeyHistory): Promise<readonly number[] | undefined> {
+    const { key, oldWrites, earlyRevision, middleRevisions, revisions } = history;
+    if (revisions !== undefined || earlyRevision === undefined) return middleRevisions;
+
+    const current = await this.read(key);
+    if (current === undefined) return undefined;
+
+    // Writes need not be spread evenly over the revisions, but a key's version counts them.
+    let [low, high] = [earlyRevision, Number(current.modRevision)];
+    for (let probes = 0; probes < MAX_PROBES; probes++) {
+      const revision = Math.floor((low + high) / 2);
+      const kv = await this.read(key, revision);
+      if (kv === undefined) return undefined;
+
+      const laterShare = Number(current.version - kv.version) / oldWrites;
+      if (laterShare < 1 / 3) high = revision;
+      else if (laterShare > 2 / 3) low = revision;
+      else return [revision];
+    }
+
+    return undefined;
   }
 
   /** Undefined unless one writer seems to have written most of the bytes. */
@@ -99,10 +146,8 @@ export class Inspector {
     return times;
   }
 
-  /** Reads the key's latest revisions, newest first. */
-  private async readLast({ key, isDeleted, oldWrites, revisions = [] }: KeyHistory) {
-    const known = isDeleted ? revisions : [0, ...revisions];
-    const count = Math.min(MAX_COMPARED, oldWrites + Number(!isDeleted));
+  /** Reads `count` writes in a row, newest first: those at the `known` revisions, and then earlier ones. */
+  private async readWrites(key: RawKey, known: readonly number[], count: number) {
     const found: StoredEntry[] = [];
     for (let before = 0; found.length < count;) {
       const kv = await this.read(key, known[found.length] ?? before);
@@ -119,13 +164,8 @@ export class Inspector {
     return found;
   }
 
-  private compare(last: readonly StoredEntry[]): Writes {
-    const [newest, previous] = last;
-    const revisions = newest &&
-      previous && {
-        revisions: [String(previous.modRevision), String(newest.modRevision)] as const,
-      };
-    const objects = last.map((kv) => this.decode(kv));
+  private compare(writes: readonly StoredEntry[]): Writes {
+    const objects = writes.map((kv) => this.decode(kv));
     const all = objects.flatMap((newer, i) => {
       const older = objects[i + 1];
       if (newer === undefined || older === undefined) return [];
@@ -144,12 +184,11 @@ export class Inspector {
     const writers = new Set(changes.flatMap(({ writer }) => writer ?? []));
 
     // A single revision has nothing to compare with, so name the author of the object.
-    const only = last.length === 1 ? objects[0] : undefined;
+    const only = writes.length === 1 ? objects[0] : undefined;
     const writer = (only && findAuthor(only)) ?? [...writers].sort().join(' and ');
     return {
       ...(writer !== '' && { writer }),
       ...(changes.length > 0 && { fields }),
-      ...revisions,
     };
   }
 

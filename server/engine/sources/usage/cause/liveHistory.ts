@@ -20,8 +20,10 @@ interface Rewritten {
   readonly modified: number;
   readonly version: number;
   oldWrites: number;
-  /** The size of one revision. Undefined if none was read. */
+  /** The size of one old revision. Undefined while it is unknown. */
   size?: number;
+  /** The size of the current revision, if that was read. */
+  currentSize?: number;
   origin?: FamilyOrigin | undefined;
 }
 
@@ -32,6 +34,9 @@ const MAX_BATCH = 500;
 const MAX_BATCHES = 1000;
 /** For each resource, read the sizes of this many most written keys, and as many others. */
 const SIZED_KEYS = 10;
+/** Of similar keys with a current size, this many of the largest and of the others are compared with an old revision. */
+const LARGEST_COMPARED = 2;
+const OTHERS_COMPARED = 5;
 /** For each resource, this many keys are sized from several old revisions, if they have enough. */
 const TRACED_KEYS = 2;
 const MIN_TRACED_WRITES = 10;
@@ -81,7 +86,7 @@ export class LiveHistory {
 
   addValue(kv: KeyValue, origin: FamilyOrigin | undefined): void {
     const found = kv.version > 1n ? this.rewritten.get(latin1(kv.key)) : undefined;
-    if (found !== undefined) Object.assign(found, { size: storedBytes(kv), origin });
+    if (found !== undefined) Object.assign(found, { currentSize: storedBytes(kv), origin });
   }
 
   /** `oldest` may have grown since the keys were read. Most bytes first. */
@@ -118,10 +123,32 @@ export class LiveHistory {
       if (each.oldWrites >= MIN_TRACED_WRITES) await this.trace(each, oldest);
     }
 
-    for (const each of [...keys.slice(0, SIZED_KEYS), ...spread(keys, SIZED_KEYS)]) {
-      const kv = each.size === undefined ? await this.read(each.key, each.modified - 1) : undefined;
-      if (kv !== undefined) each.size = storedBytes(kv);
+    // An object is often created small, and gets its status in its only other write.
+    const measured = keys.filter((each) => each.size === undefined && each.currentSize);
+    for (const similar of groupBy(measured, ({ oldWrites }) => oldWrites === 1).values()) {
+      await this.scaleSizes(similar);
     }
+
+    for (const each of [...keys.slice(0, SIZED_KEYS), ...spread(keys, SIZED_KEYS)]) {
+      await this.readSize(each);
+    }
+  }
+
+  /** Reads the old sizes of a few keys, and assumes that the others have grown or shrunk as these have. */
+  private async scaleSizes(keys: readonly Rewritten[]): Promise<void> {
+    const bytesOf = ({ oldWrites, currentSize = 0 }: Rewritten): number => oldWrites * currentSize;
+    const sorted = keys.toSorted((a, b) => bytesOf(b) - bytesOf(a));
+    const sample = spread(sorted.slice(LARGEST_COMPARED), OTHERS_COMPARED);
+    for (const each of [...sorted.slice(0, LARGEST_COMPARED), ...sample]) await this.readSize(each);
+
+    const ratios = sample.flatMap(({ size, currentSize = 1 }) => (size ? size / currentSize : []));
+    const ratio = ratios.sort((a, b) => a - b)[ratios.length >> 1] ?? 1;
+    for (const each of keys) each.size ??= ratio * (each.currentSize ?? 0);
+  }
+
+  private async readSize(each: Rewritten): Promise<void> {
+    const kv = each.size === undefined ? await this.read(each.key, each.modified - 1) : undefined;
+    if (kv !== undefined) each.size = storedBytes(kv);
   }
 
   /**

@@ -12,6 +12,7 @@ import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 /** The length limit of a Kubernetes name. The API server does not limit all fields read here. */
 const MAX_FIELD_LENGTH = 253;
+export const HELM_PREFIX = 'sh.helm.release.v1.';
 const HELM_REVISION = /^sh\.helm\.release\.v1\.(.+)\.v\d+$/;
 
 export function originOfName({ name, isOutside }: KeyPlace): FamilyOrigin | undefined {

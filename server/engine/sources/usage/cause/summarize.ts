@@ -1,10 +1,12 @@
 /** Turns the totals into plain data, and reads the writers of their large parts. */
 import { sideBySide } from '#common/time/sideBySide';
 import {
+  findMainWriter,
   MIN_EXAMPLES,
   type Breakdown,
   type FamilyTotals,
   type GroupTotals,
+  type HistorySum,
   type LargeObject,
   type ObjectSum,
   type RewrittenObject,
@@ -12,6 +14,7 @@ import {
 } from '#protocol/reports/etcdUsage';
 import type { Inspector } from './inspector';
 import { rawKeyText } from '../../history/keyPlaces';
+import { spread } from '../../history/pastReader';
 import type {
   Example,
   Family,
@@ -26,6 +29,8 @@ export const MAX_REWRITTEN = 20;
 const MAX_LISTED = 100;
 /** Look up the writer of only this many families: each takes a few reads. */
 const MAX_WRITERS = 5;
+/** A history's writer is that of most of this many objects. */
+const TYPICAL_HISTORIES = 5;
 /** Objects up to this size are inspected side by side: together they take at most 8 MB. */
 const MAX_SMALL_BYTES = 50_000;
 
@@ -66,19 +71,24 @@ export async function summarizeUsage(
     return { key: rawKeyText(key), resource, namespace, name, isOutside, bytes };
   };
 
-  const historyOf = async (history: KeyHistory, reads = true): Promise<RewrittenObject> => ({
+  const historyOf = async (history: KeyHistory): Promise<RewrittenObject> => ({
     ...objectOf(history),
     writes: history.oldWrites + Number(!history.isDeleted),
     isDeleted: history.isDeleted,
-    ...(reads && (await inspector.describeWrites(history))),
+    ...(await inspector.describeWrites(history)),
   });
-  const historySum = async (
-    sum: RunningSum<KeyHistory>,
-    reads: boolean,
-  ): Promise<ObjectSum<RewrittenObject>> => {
-    const { objects, examples, bytes, largest } = sum;
+  const historiesOf = async (histories: readonly KeyHistory[]): Promise<RewrittenObject[]> => {
+    const small = histories.filter((each) => each.bytes <= each.oldWrites * MAX_SMALL_BYTES);
+    await sideBySide([...new Set(small)], (history) => inspector.describeWrites(history));
+    return mapInTurn(histories, historyOf);
+  };
+
+  const typicalOf = ({ typical }: RunningSum<KeyHistory>): Promise<RewrittenObject[]> =>
+    historiesOf(spread(typical, TYPICAL_HISTORIES));
+  const historySum = async (sum: RunningSum<KeyHistory>, reads: boolean): Promise<HistorySum> => {
+    const { objects, examples, bytes } = sum;
     const isRead = reads && isWorthReading(bytes, totals);
-    return { objects, examples, bytes, largest: largest && (await historyOf(largest, isRead)) };
+    return { objects, examples, bytes, typical: isRead ? await typicalOf(sum) : [] };
   };
 
   const liveSum = async (sum: RunningSum, typical: readonly Example[]): Promise<ObjectSum> => {
@@ -89,18 +99,18 @@ export async function summarizeUsage(
     return { objects, examples, bytes, largest: largest && objectOf(largest), writer };
   };
 
-  const totalsOf = async (sums: Sums, reads: boolean): Promise<KeyTotals> => ({
+  const totalsOf = async (sums: Sums, reads: boolean, readsHistory = reads): Promise<KeyTotals> => ({
     bytes: sums.bytes,
     historyBytes: sums.historyBytes,
     isSampled: sums.isSampled,
     live: await liveSum(sums.live, reads ? sums.live.typical : []),
-    rewritten: await historySum(sums.rewritten, reads),
-    deleted: await historySum(sums.deleted, reads),
+    rewritten: await historySum(sums.rewritten, readsHistory),
+    deleted: await historySum(sums.deleted, readsHistory),
   });
   const groupOf = async (group: KeyGroup, reads: boolean): Promise<GroupTotals> => {
     const { resource, namespace, isOutside } = group.place;
     const largeSum = (sum: RunningSum): Promise<ObjectSum> =>
-      liveSum(sum, reads && sum.largest ? [sum.largest] : []);
+      liveSum(sum, reads ? sum.typical : []);
     return {
       resource,
       namespace,
@@ -111,28 +121,35 @@ export async function summarizeUsage(
     };
   };
 
+  // Who rewrites the objects if old revisions dominate, and else their main author.
+  const findFamilyWriter = async ({ live, rewritten, deleted }: Family) =>
+    rewritten.bytes > live.bytes + deleted.bytes
+      ? findMainWriter(await typicalOf(rewritten))
+      : inspector.findMainAuthor((live.bytes >= deleted.bytes ? live : deleted).typical);
   const familyOf = async (family: Family, rank: number): Promise<FamilyTotals> => ({
     ...family.origin,
     resource: family.place.resource,
     namespace: family.namespace,
     isOutside: false,
-    ...(await totalsOf(family, true)),
+    ...(await totalsOf(family, true, false)),
     isSampled: totals.isSampled(family),
-    writer: rank < MAX_WRITERS ? await findFamilyWriter(family, inspector) : undefined,
+    writer: rank < MAX_WRITERS ? await findFamilyWriter(family) : undefined,
   });
 
   // The inspector reads a limited number of bytes, so the likely causes come first.
-  const groups = await mapInTurn(totals.resources.sorted(), (group) => groupOf(group, true));
   for (const history of mostRewritten) {
     if (isWorthReading(history.bytes, totals)) await inspector.describeWrites(history);
   }
 
-  const small = mostRewritten.filter((each) => each.bytes <= each.oldWrites * MAX_SMALL_BYTES);
-  await sideBySide(small, (history) => inspector.describeWrites(history));
   return {
-    groups,
+    groups: await mapInTurn(totals.resources.sorted(), (group) => groupOf(group, true)),
     families: await mapInTurn(distinctFamilies(totals), familyOf),
-    mostRewritten: await mapInTurn(mostRewritten, (history) => historyOf(history)),
+    helm: await mapInTurn([...totals.helm.values()], async (all) => ({
+      ...(await familyOf(all, Infinity)),
+      releases: all.releases,
+      revisionsEach: all.revisionsEach,
+    })),
+    mostRewritten: await historiesOf(mostRewritten),
     namespaces: await mapInTurn(totals.namespaces.sorted(), (group) => groupOf(group, false)),
     largestObjects: totals.largest.sorted().slice(0, MAX_LISTED).map(objectOf),
     all: await totalsOf(totals.total, false),
@@ -146,16 +163,4 @@ async function mapInTurn<T, U>(
   const results: U[] = [];
   for (const [index, item] of items.entries()) results.push(await map(item, index));
   return results;
-}
-
-/** Guesses who wrote a group of objects: who rewrites the largest if old revisions dominate, else the main author. */
-async function findFamilyWriter(
-  { live, rewritten, deleted }: Family,
-  inspector: Inspector,
-): Promise<string | undefined> {
-  if (rewritten.largest !== undefined && rewritten.bytes > live.bytes + deleted.bytes) {
-    return (await inspector.describeWrites(rewritten.largest)).writer;
-  }
-
-  return inspector.findMainAuthor((live.bytes >= deleted.bytes ? live : deleted).typical);
 }

@@ -4,7 +4,7 @@ import type { KeyValue } from '#engine/etcd/interfaces';
 import type { FamilyOrigin } from '#protocol/reports/etcdUsage';
 import { Heaviest } from '../../history/heaviest';
 import { KeyPlaces, type KeyPlace, type RawKey } from '../../history/keyPlaces';
-import { originOfName, originOfValue } from './origins';
+import { HELM_PREFIX, originOfName, originOfValue } from './origins';
 
 /** The replaced and deleted revisions of one key. */
 export interface KeyHistory extends Example {
@@ -14,6 +14,9 @@ export interface KeyHistory extends Example {
   readonly isDeleted: boolean;
   /** The last of these writes, newest first. Undefined for a live etcd, which finds them itself. */
   revisions?: number[];
+  /** Up to as many writes from the middle of a long history, and those that may become that. Only for a snapshot. */
+  middleRevisions?: number[] | undefined;
+  nextMiddleRevisions?: number[] | undefined;
   /** At this revision, the key has one of its first stored writes. */
   earlyRevision?: number;
   origin?: FamilyOrigin | undefined;
@@ -91,6 +94,32 @@ export class Family extends Sums {
   }
 }
 
+/** The revisions of all Helm releases in one resource. Releases are counted by their keys, since a sample misses some. */
+export class HelmReleases extends Family {
+  releases = 0;
+  private revisions = 0;
+  /** The sum of the squares of each release's revisions. */
+  private squares = 0;
+  private last = { release: '', revisions: 0 };
+
+  /** The number of revisions in the release of an average revision. */
+  get revisionsEach(): number {
+    return this.squares / Math.max(1, this.revisions);
+  }
+
+  /** Counts a revision. Those of one release must come in a row, as their keys do. */
+  count(release: string): void {
+    if (release !== this.last.release) {
+      this.last = { release, revisions: 0 };
+      this.releases++;
+    }
+
+    this.squares += (this.last.revisions + 1) ** 2 - this.last.revisions ** 2;
+    this.last.revisions++;
+    this.revisions++;
+  }
+}
+
 const LARGE_BYTES = 100_000;
 /** Half of the largest request that etcd accepts by default. */
 const HUGE_BYTES = 750_000;
@@ -107,9 +136,21 @@ export class UsageTotals {
   readonly namespaces = new Heaviest<KeyGroup>(MAX_GROUPS, bySize);
   readonly families = new Heaviest<Family>(MAX_FAMILIES, bySize);
   readonly largest = new Heaviest<Example>(MAX_KEYS, bySize);
+  /** By resource. */
+  readonly helm = new Map<string, HelmReleases>();
 
   constructor(root: string) {
     this.places = new KeyPlaces(root);
+  }
+
+  /** Sees each key, also if its value is not read. */
+  addKey(bytes: Uint8Array): void {
+    const key = latin1(bytes);
+    if (!key.includes(HELM_PREFIX)) return;
+
+    const place = this.places.find(key);
+    const origin = originOfName(place);
+    if (origin?.kind === 'helm') this.helmOf(place).count(`${place.namespace}/${origin.name}`);
   }
 
   /** `weight` is the number of objects that it stands for. Returns the origin that the value names. */
@@ -161,10 +202,19 @@ export class UsageTotals {
     return [whole, this.namespaces.get(id) ?? this.namespaces.add(id, new KeyGroup(place))];
   }
 
+  private helmOf(place: KeyPlace): HelmReleases {
+    const all =
+      this.helm.get(place.resource) ??
+      new HelmReleases({ kind: 'helm', name: 'Helm releases' }, place);
+    this.helm.set(place.resource, all);
+    if (all.namespace !== place.namespace) all.namespace = '';
+    return all;
+  }
+
   private familiesOf(place: KeyPlace, ofValue: FamilyOrigin | undefined): Family[] {
     // Events are named after the object that they are about, which is not their origin.
     const ofName = ofValue?.kind === 'events' ? undefined : originOfName(place);
-    return [ofValue, ofName]
+    const families = [ofValue, ofName]
       .filter((origin) => origin !== undefined)
       .map((origin) => {
         // An owner or a release with the same name in another namespace is a different one.
@@ -174,5 +224,6 @@ export class UsageTotals {
         if (family.namespace !== place.namespace) family.namespace = '';
         return family;
       });
+    return ofName?.kind === 'helm' ? [...families, this.helmOf(place)] : families;
   }
 }

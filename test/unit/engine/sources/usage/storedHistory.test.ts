@@ -49,6 +49,7 @@ it('counts exactly although it keeps far fewer keys than there are', async () =>
   expect(top).toMatchObject([
     { oldWrites: 1000, bytes: 25_500, revisions: [1999, 1997, 1995, 1993, 1991, 1989, 1987, 1985] },
   ]);
+  expect(top[0]?.middleRevisions).toEqual([1023, 1021, 1019, 1017, 1015, 1013, 1011, 1009]);
   expect(totals.group('configmaps', 'ci')).toMatchObject({
     rewritten: { bytes: 25_500 },
     deleted: { bytes: 100_000 },
