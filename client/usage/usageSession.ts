@@ -6,7 +6,8 @@ import { bytesText, counted } from '#common/text/numbers';
 import { commands } from '#protocol/names';
 import { fits } from '#protocol/messages/schema';
 import type { SourceId } from '#protocol/connections/sources';
-import { remediesOf,
+import {
+  remediesOf,
   CopyAction,
   isInside,
   rowBytes,

@@ -2,7 +2,8 @@
 import type { VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import type { Advice } from '#protocol/reports/report';
-import { remediesOf,
+import {
+  remediesOf,
   COUNT_ALL,
   type DatabaseSize,
   type UsageAction,
@@ -41,7 +42,10 @@ function Body({ report, send }: UsageProps): VNode {
   const steps = remediesOf(report);
 
   // Findings on the members may come before the one on what fills etcd.
-  const lead = Math.max(0, report.findings.findIndex(({ advice }) => advice.length > 0));
+  const lead = Math.max(
+    0,
+    report.findings.findIndex(({ advice }) => advice.length > 0),
+  );
 
   // With an alarm, the steps are too urgent for a fold.
   const findings = report.findings.map((each) => (hasAlarm ? { ...each, advice: [] } : each));

@@ -55,7 +55,9 @@ export function describeCause(cause: UsageCause, usage: EtcdUsage): CauseText {
     case 'largeObjects':
       return largeObjects(cause, usage);
     case 'family':
-      return 'releases' in cause.family ? helmReleases(cause.family, usage) : family(cause.family, usage);
+      return 'releases' in cause.family
+        ? helmReleases(cause.family, usage)
+        : family(cause.family, usage);
     case 'namespace':
     case 'outsideRoot':
       return wholeGroup(cause.group, usage);

@@ -87,7 +87,9 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   ];
   if (usage.isDamaged) blindSpots.push(DAMAGED);
   const outsideBytes = sum(groups.map(({ isOutside, live }) => (isOutside ? live.bytes : 0)));
-  const remedies = isSmall ? adviseSmall(causes, described, usage) : adviseRepairs(causes, described, usage);
+  const remedies = isSmall
+    ? adviseSmall(causes, described, usage)
+    : adviseRepairs(causes, described, usage);
   const isPart = usage.isNarrowed || usage.cut !== undefined;
 
   // A part of the keys cannot be checked against the space in use.

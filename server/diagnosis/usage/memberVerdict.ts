@@ -79,7 +79,11 @@ function judgeFiles(cluster: Members): MemberVerdict {
   const sentence = asSentence(cause ? `${card.clause}, and ${cause.clause}` : card.clause);
 
   // The input does not say where the members take commands.
-  const needs = { frees: free && !isSmall ? 'freeSpace' : undefined, compaction: '', isSnapshot: true } as const;
+  const needs = {
+    frees: free && !isSmall ? 'freeSpace' : undefined,
+    compaction: '',
+    isSnapshot: true,
+  } as const;
 
   // A full etcd has probably raised an alarm, even if this input shows none.
   const mayHaveAlarm = card.severity === 'error' && cluster.alarms.length === 0;

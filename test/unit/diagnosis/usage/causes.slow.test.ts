@@ -177,7 +177,9 @@ describe('the first sentence', () => {
   });
 
   it('advises no limit for Helm releases of two revisions', async () => {
-    times(600, (i) => put(`/registry/secrets/a/sh.helm.release.v1.r${i >> 1}.v${i}`, 'x'.repeat(1e4)));
+    times(600, (i) =>
+      put(`/registry/secrets/a/sh.helm.release.v1.r${i >> 1}.v${i}`, 'x'.repeat(1e4)),
+    );
     expect((await explain()).text).not.toContain('--history-max');
   });
 

@@ -103,7 +103,9 @@ const commandsOf = ({ remedies }: EtcdVerdict): string =>
 
 it('keeps the finding and the other advice for a small and healthy database, but no repair', () => {
   const verdict = throughEtcd(SMALL);
-  expect(verdict.findings[0]?.nextStep).toBe('Find what makes operator keep writing, and fix that.');
+  expect(verdict.findings[0]?.nextStep).toBe(
+    'Find what makes operator keep writing, and fix that.',
+  );
   expect(verdict.remedies).toEqual([
     { text: expect.stringMatching(/^Find what .* fix that\.$/) as string, commands: [] },
     { text: expect.stringMatching(/^Compaction has never run/) as string, commands: [] },
@@ -150,7 +152,10 @@ it.each([
 ])('warns of an object of %d bytes (kine: %s) %d times', (bytes, isKine, count) => {
   const object = { resource: 'surveys.example.com', namespace: 'a', name: 'b', isOutside: false };
   const rest = { largestObjects: [{ ...object, key: '/s', bytes }], isKine };
-  for (const { findings, sentences } of [throughEtcd(SMALL, rest), judgeEtcd(etcdUsage([], rest))]) {
+  for (const { findings, sentences } of [
+    throughEtcd(SMALL, rest),
+    judgeEtcd(etcdUsage([], rest)),
+  ]) {
     expect(sentences.filter((each) => each.includes('limit for one write'))).toHaveLength(count);
     expect(findings[0]?.severity === 'warning').toBe(count > 0);
   }

@@ -202,8 +202,10 @@ function addRevision(history: KeyHistory, old: OldRevision): void {
 
   // The number of writes is not known yet. So keep the latest writes whenever it has doubled, and
   // call them the middle ones once half as many again have followed.
-  const hasDoubled = (writes: number): boolean => Number.isInteger(Math.log2(writes / MAX_COMPARED));
+  const hasDoubled = (writes: number): boolean =>
+    Number.isInteger(Math.log2(writes / MAX_COMPARED));
   if (history.oldWrites < MAX_COMPARED) return;
+
   if (hasDoubled(history.oldWrites)) history.nextMiddleRevisions = history.revisions;
   if (hasDoubled(history.oldWrites / 1.5)) history.middleRevisions = history.nextMiddleRevisions;
 }

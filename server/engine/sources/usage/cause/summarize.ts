@@ -99,7 +99,11 @@ export async function summarizeUsage(
     return { objects, examples, bytes, largest: largest && objectOf(largest), writer };
   };
 
-  const totalsOf = async (sums: Sums, reads: boolean, readsHistory = reads): Promise<KeyTotals> => ({
+  const totalsOf = async (
+    sums: Sums,
+    reads: boolean,
+    readsHistory = reads,
+  ): Promise<KeyTotals> => ({
     bytes: sums.bytes,
     historyBytes: sums.historyBytes,
     isSampled: sums.isSampled,
