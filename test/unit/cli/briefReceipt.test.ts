@@ -76,11 +76,11 @@ describe('a list', () => {
 
   it('says that nothing was found before the cost', async () => {
     const { lines } = await screen('get nodes -l id=z');
-    expect(lines).toEqual(like(/^no nodes found$/, /^8 fetched/, /^1 request/));
+    expect(lines).toEqual(like(/^no nodes found \(--verbose/, /^8 fetched/, /^1 request/));
   });
 
   it.each(['--verbose', '--receipt=json'])('keeps the receipt of %s together', async (flag) => {
-    const { lines } = await screen(`get nodes -l id=z ${flag}`);
+    const { lines } = await screen(`get nodes --field-selector=metadata.name=z ${flag}`);
     expect(lines.indexOf('no nodes found')).toBe(lines.length - 1);
   });
 

@@ -9,7 +9,11 @@ const times = (count: number, kB: number): object[] =>
 
 async function noteOf(bodies: object[], flags = ['-nshop'], kind = 'ConfigMap') {
   const objects = bodies.map((body, i) => {
-    const metadata = { name: `run-${i}`, namespace: 'shop', ...(body as { metadata?: object }).metadata };
+    const metadata = {
+      name: `run-${i}`,
+      namespace: 'shop',
+      ...(body as { metadata?: object }).metadata,
+    };
     return { apiVersion: 'v1', kind, ...body, metadata };
   });
   const { kubeconfig } = await startFakeCluster(objects);

@@ -88,15 +88,15 @@ describe.each([
   });
 });
 
-  it('reads only a sample of many Events, and says so', async () => {
-    const { source } = await onContext(many(2100, { team: 'amber' }, 'Event'));
-    expect(await explain(source, 'events', '-A', '-l!team')).toEqual([
-      'note: Only 1,000 of 2,100 Events were checked: add -n NAME for counts.',
-    ]);
-    expect(await explain(source, 'events', '-nshop', '-l!team')).toEqual([
-      'note: Only 1,000 of 2,100 Events were checked, so no term is counted.',
-    ]);
-  });
+it('reads only a sample of many Events, and says so', async () => {
+  const { source } = await onContext(many(2100, { team: 'amber' }, 'Event'));
+  expect(await explain(source, 'events', '-A', '-l!team')).toEqual([
+    'note: Only 1,000 of 2,100 Events were checked: add -n NAME for counts.',
+  ]);
+  expect(await explain(source, 'events', '-nshop', '-l!team')).toEqual([
+    'note: Only 1,000 of 2,100 Events were checked, so no term is counted.',
+  ]);
+});
 
 it('says that the counts ignore a field selector', async () => {
   const { source } = await onContext(PODS);
