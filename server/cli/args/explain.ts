@@ -5,6 +5,7 @@ import { gatesInVersion } from '#engine/store/cache/versions/gates';
 import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
 import { scriptWord, shellWord } from '#common/shell/shellWord';
 import { startsAddress, startsCommand } from '#selectors/language/query/requestStart';
+import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import { usageError } from '../exit';
 import {
   FILE,
@@ -85,6 +86,8 @@ type OutputFlags = Pick<Values<typeof FLAGS>, 'namespace' | 'output' | 'verbose'
 export interface ExplainPlan extends ClusterPlan, OutputFlags {
   readonly command: 'explain';
   readonly subject: ExplainSubject;
+  /** Set once the subject is known to be a script. */
+  readonly script?: ScriptKind;
   readonly cost: CostPlan;
   /** Includes the flags after the query, which commander does not parse. */
   readonly given: GetFlags;

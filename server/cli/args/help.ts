@@ -306,6 +306,9 @@ export const explainHelp: HelpText = {
   # Read any log, scrape, token, manifest or snapshot with the right command
   etcd-list explain app.log
 
+  # Find the costliest kubectl get of a script, a Makefile or a runbook
+  etcd-list explain deploy.sh
+
   # Explain a query of a file
   etcd-list explain incident.etcdlist page1
 

@@ -4,11 +4,9 @@ import { lineWidth } from '#common/text/wrapText';
 import { mapInTurns } from '#common/time/turns';
 import { withoutWebTokens } from '#common/secrets/webTokens';
 import { TargetError } from '#engine/lists/targets/errors';
-import type { ExplainRequest } from '#explain/ways/explainRequest';
-import { estimateOf } from '#explain/answer/estimate';
-import type { StoredKeys } from '#explain/cost/estimateModel';
 import type { SampledList } from '#explain/answer/measure';
 import { measureSource } from '#explain/answer/measureSource';
+import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import { namesEtcd } from '../args/connection';
 import type { ExplainPlan } from '../args/explain';
 import { ClusterInputs } from '../reports/clusterInputs';
@@ -16,8 +14,12 @@ import { handOver } from '../reports/handOver';
 import { warn, type Context } from '../context';
 import { describeError } from '../errors/describeError';
 import { ExitCode } from '../exit';
+import { estimated, withResolvedRequest } from '../explain/estimated';
 import { explainAnswers, explainOutput, type Estimated } from '../explain/explainOutput';
 import { explainQueries, type Explained } from '../explain/explainQueries';
+import { explainScript } from '../explain/script/explainScript';
+import { measureScript } from '../explain/script/measureScript';
+import { rankedAnswers, scriptOutput } from '../explain/script/scriptOutput';
 import { interruptible } from '../terminal/interruptible';
 import { noteEmptyRoot, noticePrinter } from '../notes/notices';
 
@@ -25,6 +27,9 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
   const readsObjects = plan.cost.kind === 'measure';
   const options = { readsObjects, decrypts: readsObjects, needsEtcd: namesEtcd(plan.given, {}) };
   const inputs = new ClusterInputs(plan, context, options);
+  if (plan.script)
+    return runOnScript(plan.script, plan, context, inputs).finally(() => inputs.close());
+
   const { results, paste } = await explainQueries(plan, context, inputs)
     .then(async ({ queries, paste }) => ({
       results: await estimateAll(queries, plan, inputs, context),
@@ -36,6 +41,22 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
   await context.rows.write(await interruptible(print, context.signal));
   handOver(context, () => ({ kind: 'explain', document: explainAnswers(results, paste, plan) }));
   return ExitCode.done;
+}
+
+/** As for any input without an answer, the exit code is 2 if no line has a price. */
+async function runOnScript(
+  kind: ScriptKind,
+  plan: ExplainPlan,
+  context: Context,
+  inputs: ClusterInputs,
+): Promise<ExitCode> {
+  const { requests, unpriced } = await explainScript(kind, plan, context, inputs);
+  const script = { requests: await measureScript(requests, plan, inputs, context), unpriced };
+  const width = lineWidth(context.rows);
+  const print = (): string => withoutWebTokens(scriptOutput(script, { ...plan, width }));
+  await context.rows.write(await interruptible(print, context.signal));
+  handOver(context, () => ({ kind: 'explain', document: rankedAnswers(script, plan) }));
+  return requests.length > 0 ? ExitCode.done : ExitCode.usage;
 }
 
 /** Adds a cost estimate to each query. Measures one at a time, because each sample puts load on etcd. */
@@ -79,16 +100,4 @@ async function estimateAll(
   }
 
   return all;
-}
-
-/** Explains the request again if measuring found the resource's full name. */
-function withResolvedRequest(one: Explained, asked: ExplainRequest | undefined): Explained {
-  if (asked === undefined || asked === one.asked || one.explain === undefined) return one;
-  return { ...one, asked, explanation: one.explain(asked) };
-}
-
-function estimated(one: Explained, stored: StoredKeys | undefined): Estimated {
-  const { asked, explanation } = one;
-  const estimate = asked && stored && estimateOf(asked, explanation, stored);
-  return { ...one, stored, estimate };
 }

@@ -88,7 +88,7 @@ export interface ExplainedInput {
   readonly paste: ExplainedPaste;
 }
 
-const NO_PASTE: ExplainedPaste = { measured: [], errors: [], request: undefined };
+export const NO_PASTE: ExplainedPaste = { measured: [], errors: [], request: undefined };
 
 /** Each query may read a sample. */
 const MAX_ASSISTANT_QUERIES = 25;
@@ -379,7 +379,7 @@ function chooseQueries(document: QueryDocument, names: readonly string[], file: 
 }
 
 /** Returns a function that explains the query for a given server. Undefined if the query cannot be sent. */
-function explainQuery(
+export function explainQuery(
   query: Query,
   diagnostics: readonly Diagnostic[],
   { text, isOwn }: { text: string; isOwn: boolean },

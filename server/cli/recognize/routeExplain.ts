@@ -11,6 +11,7 @@ import { withoutWebTokens } from '#common/secrets/webTokens';
 import { withoutCommands, withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
 import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
+import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import type { ExplainPlan, ExplainSubject } from '../args/explain';
 import { parseArgs, type ParseOptions } from '../args/parse';
 import { note, type Context } from '../context';
@@ -23,6 +24,7 @@ import { HEAD_BYTES, isPipe } from './inputs';
 import { QUERY_FILE } from './pastedText';
 import { READERS, readerWords, readFileHead } from './readers';
 import { readHead, isGuess, recognize, recognizeText, type Recognized } from './recognize';
+import { declaredScript, undeclaredScript } from './recognizeScript';
 import type { Plan } from '../args/commandPlan';
 
 /**
@@ -44,8 +46,23 @@ export async function routeExplain(
     ? await peek(stream, given)
     : [await readFileHead(path, given), given];
   const text = head.length < HEAD_BYTES && !whyNotText(decodeText(head)) ? decodeText(head) : '';
+  const code = mayBeScript(subject, given) ? text : '';
+  const asScript = (script: ScriptKind): { plan: Plan; context: Context } => {
+    // `--metrics -` needs the real standard input.
+    if (subject.kind !== 'file') return { plan: { ...plan, script }, context: given };
+
+    const file = stream ? STDIN : path;
+    return { plan: { ...plan, script, subject: { ...subject, file } }, context: peeked };
+  };
+
+  const declared = declaredScript(path, code);
+  if (declared) return asScript(declared);
+
   const cleaned = await recognizeOutput(text, peeked);
   const found = cleaned?.found ?? (await recognize(head, peeked));
+  const undeclared = undeclaredScript(path, code, found.kind);
+  if (undeclared) return asScript(undeclared);
+
   const context = cleaned?.context ?? peeked;
   const file = stream || cleaned ? STDIN : path;
   if (found.kind === 'senders') {
@@ -91,6 +108,14 @@ export async function routeExplain(
   const own = reader.command === 'audit' ? { server, connection, asksSource } : {};
   const format = reader.command === 'token decode' ? { isJson: output === 'json' } : {};
   return { plan: { ...reader, ...own, ...format }, context };
+}
+
+function mayBeScript(subject: ExplainSubject, { confinement }: Context): boolean {
+  // One line as an argument is a pasted command.
+  if (subject.kind !== 'file') return subject.kind === 'text' && subject.text.trim().includes('\n');
+
+  // Only queries have names. The answer quotes the script, and an assistant must not get the lines of just any file.
+  return subject.names.length === 0 && (subject.file === STDIN || !confinement);
 }
 
 /** A longer text is a file, and its report says enough. */

@@ -129,9 +129,15 @@ function documentKind({ uri, languageId, text }: DocumentInput): DocumentKind | 
   if (languageId === 'shellscript' || languageId === 'makefile') return languageId;
   if (MANIFEST_LANGUAGES.has(languageId) || MANIFEST.test(name)) return 'manifest';
   if (languageId !== '') return undefined;
-  if (SCRIPT.test(name) || SHEBANG.test(text)) return 'shellscript';
-  if (MAKEFILE.test(name)) return 'makefile';
-  return /^(?:kubectl|GET|list)\s/.test(firstContent(text)) ? 'queries' : 'manifest';
+
+  const isQuery = /^(?:kubectl|GET|list)\s/.test(firstContent(text));
+  return scriptKindOf(uri, text) ?? (isQuery ? 'queries' : 'manifest');
+}
+
+/** What kind of script a file is by its name or its first line, if any. */
+export function scriptKindOf(uri: string, text: string): 'shellscript' | 'makefile' | undefined {
+  if (SCRIPT.test(uri) || SHEBANG.test(text)) return 'shellscript';
+  return MAKEFILE.test(baseName(uri)) ? 'makefile' : undefined;
 }
 
 function baseName(uri: string): string {

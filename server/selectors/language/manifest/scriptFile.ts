@@ -72,8 +72,12 @@ const PREFIX = /^(?:[\s@+-]|\$[({](?!KUBECTL\b)\w+[)}](?=[\w$@]))+/;
 /** make drops this tab, so the word goes on. A variable in its place marks the word as unknown. */
 const SPLIT_WORD = /(?<=[,=])\\\r?\n\t(?=\S)/g;
 
-/** Turns a Makefile into a shell script. Keeps the recipes and the calls of `shell`, each at its offset. */
-function shellOfMakefile(text: string): string {
+/** Turns a Makefile into a shell script, in which `$(KUBECTL)` is kubectl. */
+const shellOfMakefile = (text: string): string =>
+  recipesOf(text).replace(/\$[({]KUBECTL[)}]/g, (variable) => 'kubectl'.padEnd(variable.length));
+
+/** Keeps a Makefile's recipes and its calls of `shell`, each at its offset, and blanks the rest. */
+export function recipesOf(text: string): string {
   return text
     .replace(SPLIT_WORD, (gap) => '$'.padEnd(gap.length, '_'))
     .split(/(?<!\\\r?)\n/)
@@ -84,6 +88,5 @@ function shellOfMakefile(text: string): string {
         : blank(line);
     })
     .join('\n')
-    .replace(/\$[@<^*?%+\d]/g, () => '$_')
-    .replace(/\$[({]KUBECTL[)}]/g, (variable) => 'kubectl'.padEnd(variable.length));
+    .replace(/\$[@<^*?%+\d]/g, () => '$_');
 }

@@ -76,7 +76,8 @@ export function changesTarget(line: string): boolean {
     .some(isSwitch);
 }
 
-function isSwitch(words: readonly ShellWord[]): boolean {
+/** Whether a command makes the later ones read another cluster or namespace. */
+export function isSwitch(words: readonly ShellWord[]): boolean {
   // A word that the shell replaces has no text, and a quoted one may have blanks.
   const texts = words.map(({ text }) => text.text.replaceAll(/\s/g, '_') || '_');
   const command = texts.join(' ').slice(0, MAX_SWITCH_LENGTH);

@@ -12,6 +12,7 @@ import {
   WordBuilder,
   type ShellWord,
 } from '#common/shell/words';
+import type { Span } from '#common/sourceText/span';
 import { findHereEnd, hereDocumentAt, runsItsInput, type HereDocument } from './hereDocument';
 
 /** Places are offsets in the shell's text. */
@@ -24,11 +25,21 @@ export interface Script {
   readonly commands: readonly Words[];
   /** False if the script is nested too deeply to be read to its end. */
   readonly isWhole: boolean;
+  /** The here-documents that a shell runs, each with the command that gets it. */
+  readonly fedScripts: readonly FedScript[];
 }
 
-/** Reads the text from the offset `from` on. */
-export function parseScript(text: string, from = 0): Script {
-  return new ShellReader(text, from, 0).read();
+interface FedScript {
+  readonly command: Words;
+  readonly span: Span;
+}
+
+/** Returns the text that stands for an expansion, such as `$NAME`. Of a substitution, it gets only the opening. */
+export type StandIn = (written: string, isQuoted: boolean) => string;
+
+/** Reads the text from the offset `from` on. Without `standIn`, an expansion adds no text to its word. */
+export function parseScript(text: string, from = 0, standIn?: StandIn): Script {
+  return new ShellReader(text, from, 0, standIn).read();
 }
 
 /** Its text begins with the next line, and is the input of `command`. */
@@ -51,6 +62,7 @@ interface Frame {
 
 class ShellReader {
   private readonly commands: Words[] = [];
+  private readonly fedScripts: FedScript[] = [];
   private readonly frames: Frame[] = [];
   private readonly shell: ShellText;
   private frame: Frame = newFrame('');
@@ -60,6 +72,7 @@ class ShellReader {
     private readonly text: string,
     private at: number,
     private readonly depth: number,
+    private readonly standIn: StandIn | undefined,
   ) {
     this.shell = { text, limit: text.length, isOneLine: false };
   }
@@ -77,7 +90,7 @@ class ShellReader {
     while (this.frames.length > 0) this.close();
     this.endDouble(false);
     this.endCommand();
-    return { commands: this.commands, isWhole };
+    return { commands: this.commands, isWhole, fedScripts: this.fedScripts };
   }
 
   private hereText(): void {
@@ -187,13 +200,20 @@ class ShellReader {
     }
 
     const word = this.word();
+    const isQuoted = this.frame.doubleStart !== undefined;
     if (text.startsWith('$(', at)) this.open(')', 2);
     else if (text.charAt(at) === '`') this.open('`', 1);
     else if (text.startsWith('${', at)) this.skipBraces();
     else this.skipName();
 
+    const written = text.slice(at, this.at);
+    if (this.standIn !== undefined) {
+      word.append(this.standIn(written, isQuoted), at, this.at);
+      return;
+    }
+
     // Scripts often call kubectl through a variable, as in `${KUBECTL:-kubectl} get pods`.
-    const isKubectl = /^\$\{?KUBECTL(?:$|\}|:?-)/.test(text.slice(at, this.at));
+    const isKubectl = /^\$\{?KUBECTL(?:$|\}|:?-)/.test(written);
     if (isKubectl) word.append('kubectl', at, this.at);
     else word.skipReplaced(this.at);
   }
@@ -276,9 +296,12 @@ class ShellReader {
         text.slice(0, end),
         this.at,
         this.depth + this.frames.length + 1,
+        this.standIn,
       );
       const { commands, isWhole } = body.readHereDocument(here);
       for (const command of commands) this.commands.push(command);
+      if (runsItsInput(here.command))
+        this.fedScripts.push({ command: here.command, span: { start: this.at, end } });
       this.isWhole &&= isWhole;
       this.at = next;
     }
@@ -288,7 +311,7 @@ class ShellReader {
   private readHereDocument({ command, isExpanded }: OpenHereDocument): Script {
     if (!runsItsInput(command)) {
       this.frame.isText = true;
-      return isExpanded ? this.read() : { commands: [], isWhole: true };
+      return isExpanded ? this.read() : { commands: [], isWhole: true, fedScripts: [] };
     }
 
     const script = this.read();

@@ -99,7 +99,7 @@ export const FIELDS = {
   explain: {
     '': 'answers',
     answers: `answer way request isWatch server etcdVersion origins cost costLines informer basis unknown
-      otherVersions notes toTheEnd cheaper noSaving reason errors`,
+      otherVersions notes toTheEnd cheaper noSaving reason errors line loop otherCluster upperBound`,
     'answers.server': 'version release',
     'answers.origins': 'version gates watchCache etcdVersion',
     'answers.origins.version': 'kind name',

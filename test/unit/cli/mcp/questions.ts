@@ -108,6 +108,10 @@ const QUESTIONS: readonly Question[] = [
   explain('GET /api/v1/pods?fieldSelector=spec.color%3Dred', OFFLINE),
   explain('etcdserver: mvcc: database space exceeded', OFFLINE),
   explain('410 Gone', OFFLINE),
+  explain(
+    'for ns in a b; do\n  kubectl get pods -n $ns\n  ssh h kubectl get nodes\n  kubectl get $1\ndone',
+    OFFLINE,
+  ),
   explainFile('writes.log', 'audit'),
   explainFile('metrics.txt', 'metrics'),
   explainFile('status.txt', 'usage'),

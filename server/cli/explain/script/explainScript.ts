@@ -1,0 +1,142 @@
+/** Explains the requests of a script, and says why its other `kubectl get` have no price. */
+import { maskMessage } from '#common/secrets/maskSecrets';
+import { LineIndex } from '#common/sourceText/lines';
+import { mapInTurns } from '#common/time/turns';
+import { whyNoResource } from '#explain/answer/notAList';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { openQueries } from '#selectors/language/openDocument';
+import type { Query, QueryDocument } from '#selectors/language/query/model';
+import type { QueryFileOptions } from '#selectors/language/query/options';
+import { requestHeading } from '#selectors/language/query/requestHeading';
+import { readScript, type ScriptPlace } from '#selectors/language/script/scriptGets';
+import type { ScriptKind } from '#selectors/language/script/scriptShell';
+import type { ExplainPlan } from '../../args/explain';
+import type { Context } from '../../context';
+import { readQueryFile, STDIN } from '../../files/readText';
+import type { ClusterInputs } from '../../reports/clusterInputs';
+import { readContextNamespace } from '../../run/queryContext';
+import { interruptible } from '../../terminal/interruptible';
+import { explainQuery, type Explained } from '../explainQueries';
+
+export interface ScriptRequest extends Explained {
+  readonly place: ScriptPlace;
+}
+
+export interface Unpriced {
+  readonly line: number;
+  readonly whyNot: string;
+}
+
+export interface ExplainedScript<Request = ScriptRequest> {
+  /** In the order of their lines. */
+  readonly requests: readonly Request[];
+  readonly unpriced: readonly Unpriced[];
+}
+
+interface Found {
+  readonly place: ScriptPlace;
+  readonly explainer: (facts: ServerFacts) => Explained;
+}
+
+/** Contacts a server only once there is a request to explain. */
+export async function explainScript(
+  kind: ScriptKind,
+  plan: ExplainPlan,
+  context: Context,
+  inputs: Pick<ClusterInputs, 'facts' | 'source'>,
+): Promise<ExplainedScript> {
+  const { subject, connection } = plan;
+  const text =
+    subject.kind === 'text'
+      ? subject.text
+      : await readQueryFile(subject.kind === 'file' ? subject.file : STDIN, context);
+  const namespace =
+    plan.namespace ?? (connection.context && (await readContextNamespace(await inputs.source())));
+  const reader = new RequestReader({ namespace, root: connection.root }, context);
+  await interruptible(() => reader.read(text, kind), context.signal, text.length);
+  const { found, unpriced } = reader;
+  if (found.length === 0) return { requests: [], unpriced };
+
+  const facts = await inputs.facts();
+  const explain = ({ place, explainer }: Found): ScriptRequest => {
+    const { elsewhere } = place;
+    const isOurs = elsewhere?.by === 'context' && elsewhere.name === connection.context?.name;
+    if (elsewhere === undefined || isOurs)
+      return { ...explainer(facts), place: { ...place, elsewhere: undefined } };
+
+    // Our source's counts say nothing about another cluster.
+    return { ...explainer({ ...facts, stored: new Map() }), place };
+  };
+
+  const inOrder = found.toSorted((a, b) => a.place.line - b.place.line);
+  return { requests: await mapInTurns(inOrder, explain, context), unpriced };
+}
+
+class RequestReader {
+  readonly found: Found[] = [];
+  readonly unpriced: Unpriced[] = [];
+
+  constructor(
+    private readonly options: QueryFileOptions,
+    private readonly context: Context,
+  ) {}
+
+  read(text: string, kind: ScriptKind): void {
+    const { gets, mentions, others } = readScript(text, kind);
+    for (const get of gets) {
+      if ('whyNot' in get) this.unpriced.push({ line: get.line, whyNot: maskMessage(get.whyNot) });
+      else for (const query of get.queries) this.addGet(query, get);
+    }
+
+    for (const mention of mentions) this.unpriced.push(mention);
+    for (const place of others) {
+      const document = this.open(place.written);
+      for (const query of document.queries()) this.addOther(query, document, place.written, place);
+    }
+
+    this.addQueryLines(text, [...gets, ...mentions, ...others]);
+  }
+
+  private addGet(text: string, place: ScriptPlace): void {
+    const document = this.open(text);
+    const [query] = document.queries();
+    if (query === undefined || this.add(query, document, text, place)) return;
+
+    const whyNot =
+      query.problem ?? whyNoResource(query.request?.resource ?? '') ?? 'it is too long';
+    this.unpriced.push({ line: place.line, whyNot });
+  }
+
+  /** Most `curl` commands go to other servers, so one without a request of Kubernetes is no gap. */
+  private addOther(query: Query, document: QueryDocument, text: string, place: ScriptPlace): void {
+    if (query.request ?? query.sent) this.add(query, document, text, place);
+  }
+
+  /** Adds the requests in our own forms, and those of logs, which are no commands of a shell. */
+  private addQueryLines(text: string, taken: readonly { readonly line: number }[]): void {
+    const takenLines = new Set(taken.map(({ line }) => line));
+    const lines = new LineIndex(text);
+    const document = this.open(text);
+    for (const query of document.queries()) {
+      const { line } = lines.positionAt(query.anchor.start);
+      const isTaken = query.form === 'kubectl' || takenLines.has(line);
+      if (!isTaken)
+        this.addOther(query, document, text, { line, written: requestHeading(text, query) });
+    }
+  }
+
+  /** False if the query cannot be sent. */
+  private add(query: Query, document: QueryDocument, text: string, place: ScriptPlace): boolean {
+    const { resource } = query.request ?? query.sent ?? {};
+    if (resource !== undefined && whyNoResource(resource) !== undefined) return false;
+
+    const { diagnostics } = document.analyze();
+    const explainer = explainQuery(query, diagnostics, { text, isOwn: false }, this.context);
+    if (explainer !== undefined) this.found.push({ place, explainer });
+    return explainer !== undefined;
+  }
+
+  private open(text: string): QueryDocument {
+    return openQueries({ uri: 'script.etcdlist', text }, this.options);
+  }
+}

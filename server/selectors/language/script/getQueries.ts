@@ -1,0 +1,65 @@
+/** Writes the `kubectl get` of a script as the queries that it stands for. */
+import { scriptWord } from '#common/shell/shellWord';
+import type { FlagUse, ParsedFlags } from '../shell/flags';
+import { textOf } from './scriptCommands';
+import { hasUnknown, replaceUnknown, SOME_FLAGS } from './scriptVariables';
+
+/** What a query has in place of an unknown value. It is valid in a name, a label and a field's value. */
+export const STAND_IN = 'UNKNOWN';
+
+/** One query for each resource and name, or why there is none. */
+export type GetQueries = { readonly queries: readonly string[] } | { readonly whyNot: string };
+
+const MAY_BE_FLAGS = { whyNot: 'a variable may hold flags' };
+
+/** `operands` begin with the first word after `kubectl` that is no flag. */
+export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQueries {
+  const [verb, resource = '', ...names] = operands.map(textOf);
+  if (verb !== 'get') return MAY_BE_FLAGS;
+
+  const [error] = diagnostics;
+  if (error !== undefined) {
+    // Go quotes a mark as an escape.
+    const isVariable = hasUnknown(error.message) || /\\ue00[01]/.test(error.message);
+    return { whyNot: isVariable ? 'a flag depends on a variable' : error.message };
+  }
+
+  if (hasUnknown(resource.split('/')[0] ?? '')) return { whyNot: 'its resource is a variable' };
+
+  // kubectl takes no name beside these flags, so a variable there is something else.
+  const flags = uses.filter(changesRequest);
+  const selects = flags.some(({ flag }) => /selector|all-namespaces/.test(flag.name));
+  const mayBeFlags = (name: string): boolean =>
+    name.startsWith(SOME_FLAGS) || (selects && hasUnknown(name));
+  if (names.some(mayBeFlags)) return MAY_BE_FLAGS;
+
+  const valueOf = (name: string): string =>
+    flags.findLast(({ flag }) => flag.name === name)?.value?.text ?? '';
+  if (/(?:^|,)[^,=]*[\ue000\ue001]/.test(valueOf('field-selector')))
+    return { whyNot: 'its field is a variable, and may have an index' };
+  if (hasUnknown(valueOf('raw').replace(/\/namespaces\/[^/?]+/, '')))
+    return { whyNot: 'its URL has a variable' };
+
+  const rest = flags.map(({ flag, value }) => `--${flag.name}${value ? `=${value.text}` : ''}`);
+  const queries = targetsOf(resource, names).map((target) =>
+    ['kubectl', 'get', ...target, ...rest]
+      .map((word) => scriptWord(replaceUnknown(word, STAND_IN)))
+      .join(' '),
+  );
+  return { queries };
+}
+
+/** The caller deals with `--context`. A refused flag stays, so that the query says why it is refused. */
+const changesRequest = ({ flag: { effect, name } }: FlagUse): boolean =>
+  (effect === 'request' && name !== 'context') || effect === 'refused' || /^watch/.test(name);
+
+/** kubectl sends a request for each of `pods,services`, and for each name. */
+function targetsOf(resource: string, names: readonly string[]): string[][] {
+  if (resource === '') return [[]];
+  if (resource.includes('/') && names.every((name) => name.includes('/')))
+    return [resource, ...names].map((object) => [object]);
+
+  return resource
+    .split(',')
+    .flatMap((type) => (names.length === 0 ? [[type]] : names.map((name) => [type, name])));
+}

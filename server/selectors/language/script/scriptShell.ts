@@ -1,0 +1,78 @@
+/** Finds the shell code in a script, a Makefile or a Markdown file. */
+import type { Span } from '#common/sourceText/span';
+import { recipesOf } from '../manifest/scriptFile';
+
+export type ScriptKind = 'shellscript' | 'makefile' | 'markdown';
+
+export interface ScriptShell {
+  /** The file as a shell gets it. Every character keeps its offset. */
+  readonly text: string;
+  /** The parts that are code. Each is read by itself, so that an open quote in one hides no other. */
+  readonly parts: readonly Span[];
+}
+
+/** A value that a template engine fills in, such as `{{ namespace }}`. */
+const TEMPLATE = /\{\{ *[\w.]+ *\}\}/g;
+
+const asVariable = (placeholder: string): string => '$'.padEnd(placeholder.length, '_');
+
+export function findShell(file: string, kind: ScriptKind): ScriptShell {
+  const text = file.replace(TEMPLATE, asVariable);
+  if (kind === 'markdown') return shellOfMarkdown(text);
+
+  const shell = kind === 'makefile' ? withShellVariables(recipesOf(text)) : text;
+  return { text: shell, parts: [{ start: 0, end: text.length }] };
+}
+
+/** Writes make's `$(NAME)` and `$$name` as a shell's variables. The shell's get an underscore, which keeps the length. */
+function withShellVariables(recipes: string): string {
+  return recipes.replace(/\$\$(?:\(|\{(\w+)\}|(\w+))|\$\((\w+)\)/g, (_, braced, bare, own) => {
+    if (own !== undefined) return `\${${String(own)}}`;
+    if (braced !== undefined) return `\${_${String(braced)}}`;
+    return bare === undefined ? '$( ' : `$_${String(bare)}`;
+  });
+}
+
+/** A fenced block, with its language and its lines. An unclosed one ends with the file. */
+const FENCED =
+  /^[ \t>]*(?:(?:[-*+]|\d+\.) +)?(`{3,}|~{3,})[ \t{.]*([\w-]*)[^`\n]*\n([^]*?)(?:^[ \t>]*\1|(?![^]))/dgm;
+/** Code within a sentence, or a line outside any fence that starts with kubectl. */
+const UNFENCED = /`([^`\n]+)`|^[ \t]*((?:\$ )?(?:kubectl|oc) (?:.*\\\r?\n)*.*)/dgm;
+const SHELL_LANGUAGE =
+  /^(?:|(?:ba|k|z)?sh|shell[\w-]*|(?:ba)?sh-session|console|terminal|te?xt|plain\w*|kubectl|cli)$/i;
+/** A command behind a prompt, with the lines that continue it. */
+const PROMPTED = /^[ \t>]*(?:\S+@\S+ ?[$#]|[$%❯]) ((?:.*\\\r?\n)*.*)/dgm;
+/** What the reader is to replace, as in `-n <namespace>`. */
+const PLACEHOLDER = /(?<!<)<[A-Za-z][\w./-]*(?: [\w-]+){0,4}>/g;
+/** The marks of a quotation, or a terminal's prompt for a continued line. */
+const QUOTATION = /^[ \t]*>(?= )/gm;
+
+function shellOfMarkdown(markdown: string): ScriptShell {
+  const parts: Span[] = [];
+  const prose = markdown.replace(FENCED, (block) => block.replace(/./g, ' '));
+  for (const block of markdown.matchAll(FENCED)) {
+    const [, , language = '', code = ''] = block;
+    if (!SHELL_LANGUAGE.test(language)) continue;
+
+    // In a terminal's session, the lines without a prompt are output.
+    const whole = spanOf(block, 3, 0);
+    const commands = [...code.matchAll(PROMPTED)].map((found) => spanOf(found, 1, whole.start));
+    const loose = [...code.matchAll(UNFENCED)].filter(([, , line]) => /^[ko]/.test(line ?? ''));
+    if (commands.length === 0) parts.push(whole);
+    else parts.push(...commands, ...loose.map((found) => spanOf(found, 2, whole.start)));
+  }
+
+  for (const found of prose.matchAll(UNFENCED))
+    parts.push(spanOf(found, found[1] === undefined ? 2 : 1, 0));
+
+  const text = markdown
+    .replace(PLACEHOLDER, asVariable)
+    .replace(QUOTATION, (mark) => ' '.repeat(mark.length));
+  return { text, parts: parts.toSorted((a, b) => a.start - b.start) };
+}
+
+/** The span of a match's group. `offset` is where the searched text begins. */
+function spanOf(found: RegExpExecArray, group: number, offset: number): Span {
+  const [start = 0, end = 0] = found.indices?.[group] ?? [];
+  return { start: offset + start, end: offset + end };
+}

@@ -1,0 +1,118 @@
+/** Finds what a script's variables stand for, as far as its text shows that. Runs nothing. */
+import { groupBy } from '#common/collections/groupBy';
+import type { ShellWord } from '#common/shell/words';
+import { parseScript, type StandIn } from '../shell/script';
+import type { ScriptShell } from './scriptShell';
+
+// Marks in the text of a word. They are private characters of Unicode, which no script has.
+
+/** Stands for an unknown value. */
+export const SOME_VALUE = '\ue000';
+/** Stands for an unknown text that may be flags. */
+export const SOME_FLAGS = '\ue001';
+/** Where the shell splits the value of an unquoted variable. */
+export const WORD_BREAK = '\ue002';
+
+export const hasUnknown = (text: string): boolean => /[\ue000\ue001]/.test(text);
+export const replaceUnknown = (text: string, by: string): string =>
+  text.replace(/[\ue000\ue001]+/g, by);
+
+interface Assignment {
+  readonly name: string;
+  readonly value: string;
+  /** The variable may have another value: this one is a default, is appended, or is for one command. */
+  readonly isOpen: boolean;
+}
+
+const KUBECTL_NAME = /^(?:\w*kubectl|oc|kc|kctl|k)(?:_?(?:cmd|command|bin|binary|path|cli|exe))?$/i;
+const FLAGS_NAME =
+  /^[@*]$|(?:args?|opts?|options?|flags?|params?|selectors?|labels?|filters?|context|kubeconfig)$/i;
+/** Nothing in such a value makes the shell look for files. */
+const PLAIN_VALUE = /^[\w./=,:@!() \ue000-\ue002-]+$/;
+
+/** Returns what stands for each expansion of a script. `makefile` is its text, if it is one. */
+export function findVariables(shell: ScriptShell, makefile: string | undefined): StandIn {
+  const read = (standIn: StandIn): Assignment[] =>
+    makefile === undefined
+      ? assignmentsOfShell(shell, standIn)
+      : assignmentsOfMake(makefile, standIn);
+
+  // The second pass resolves the variables within values.
+  const direct = standInFor(read(standInFor([])));
+  return standInFor(read(direct));
+}
+
+function standInFor(assignments: readonly Assignment[]): StandIn {
+  const byName = groupBy(assignments, ({ name }) => name);
+  const texts = new Map([...byName].map(([name, all]) => [name, knownValue(all)]));
+  const withFlags = new Set(assignments.filter(holdsFlags).map(({ name }) => name));
+  return (written, isQuoted) => {
+    const [, name = '', rest = ''] = /^\$\{?(\w+|[@*])(.*?)\}?$/s.exec(written) ?? [];
+    const value = rest === '' ? texts.get(name) : undefined;
+    if (value !== undefined) return value.replace(/[ \ue002]+/g, isQuoted ? ' ' : WORD_BREAK);
+
+    const hasFlags = withFlags.has(name) || /^:?[-+]["']?-/.test(rest);
+    if (KUBECTL_NAME.test(name)) return hasFlags ? `kubectl${WORD_BREAK}${SOME_FLAGS}` : 'kubectl';
+    return hasFlags || FLAGS_NAME.test(name) || rest.startsWith('[@]') ? SOME_FLAGS : SOME_VALUE;
+  };
+}
+
+/** The value of a variable that is set once. Parts of it may be unknown, but not all. */
+function knownValue([only, ...others]: readonly Assignment[]): string | undefined {
+  if (only === undefined || others.length > 0 || only.isOpen) return undefined;
+  return PLAIN_VALUE.test(only.value) && /\w/.test(only.value) ? only.value : undefined;
+}
+
+const holdsFlags = ({ value }: Assignment): boolean => /(?:^|[ \ue002])--?[A-Za-z]/.test(value);
+
+const unknownValue = (name: string): Assignment => ({ name, value: '', isOpen: true });
+
+const BEFORE_ASSIGNMENT =
+  /^(?:if|then|elif|else|do|while|until|!|export|local|readonly|declare|typeset|-\w+)$/;
+/** Commands that set the variables which they name. */
+const READS_INTO = /^(?:read|readarray|mapfile|getopts|unset|printf)$/;
+
+function assignmentsOfShell({ text, parts }: ScriptShell, standIn: StandIn): Assignment[] {
+  const commands = parts.flatMap(
+    ({ start, end }) => parseScript(text.slice(0, end), start, standIn).commands,
+  );
+  return [...commands.flatMap(assignmentsOf), ...testedVariables(text)];
+}
+
+function assignmentsOf(command: readonly ShellWord[]): Assignment[] {
+  const words = command
+    .map(({ text }) => text.text)
+    .filter((word) => !BEFORE_ASSIGNMENT.test(word));
+  const programAt = words.findIndex((word) => !/^\w+\+?=/.test(word));
+  const [program = '', ...operands] = programAt < 0 ? [] : words.slice(programAt);
+  if (program === 'for' || program === 'select') return operands.slice(0, 1).map(unknownValue);
+  if (READS_INTO.test(program)) return operands.map(unknownValue);
+
+  // `local a b=1` names a variable before it sets another.
+  const declares = /^(?:export|local|readonly|declare|typeset)$/.test(command[0]?.text.text ?? '');
+  const isForProgram = programAt >= 0 && !declares;
+  return (isForProgram ? words.slice(0, programAt) : words).flatMap((word) => {
+    const [, name, plus, value = ''] = /^(\w+)(\+?)=(.*)$/s.exec(word) ?? [];
+    return name === undefined ? [] : { name, value, isOpen: isForProgram || plus === '+' };
+  });
+}
+
+/** A script that asks whether a variable is empty expects a value from outside. */
+function testedVariables(text: string): Assignment[] {
+  const tests = text.matchAll(/(?:\[|test) +-z +"?\$\{?(\w+)|\$\{(\w+):?=/g);
+  return Array.from(tests, ([, tested, defaulted]) => unknownValue(tested ?? defaulted ?? ''));
+}
+
+const MAKE_ASSIGNMENT = /^ *(?:(?:export|override) +)?(\w+)[ \t]*(:{0,2}|[?+!])=([^#\r\n]*)/gm;
+
+function assignmentsOfMake(makefile: string, standIn: StandIn): Assignment[] {
+  return Array.from(
+    makefile.matchAll(MAKE_ASSIGNMENT),
+    ([, name = '', sign = '', written = '']) => {
+      const value = written
+        .trim()
+        .replace(/\$[({](\w+)[)}]/g, (_, other: string) => standIn(`$${other}`, true));
+      return { name, value, isOpen: /[?+!]/.test(sign) };
+    },
+  );
+}

@@ -1,0 +1,183 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { ExplainAnswer } from '#cli/explain/explainOutput';
+import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
+
+const fileOf = (name: string, lines: readonly string[]): string =>
+  join(tempFolder({ [name]: `${lines.join('\n')}\n` }), name);
+
+const explain = (lines: readonly string[], ...flags: string[]) =>
+  runCommand(['explain', ...flags, fileOf('job.sh', lines)]);
+
+const answersOf = ({ stdout }: { stdout: string }) => JSON.parse(stdout) as ExplainAnswer[];
+
+/** The cells of the table's rows, without their bars. */
+const rowsOf = (stdout: string): string[][] =>
+  (stdout.match(/^ +\d+ {2}.*/gm) ?? []).map((row) =>
+    row.replace(/[█▏]/g, '').trim().split(/ {2,}/),
+  );
+
+const linesOf = (stdout: string): number[] => rowsOf(stdout).map(([line]) => Number(line));
+
+const inNamespace = (kind: string, namespace: string, count: number) =>
+  Array.from({ length: count }, (_, i) => {
+    const { metadata, ...rest } = pod(`n${i}`, { app: 'web' });
+    return { ...rest, kind, metadata: { ...metadata, namespace } };
+  });
+
+const startHarbour = (failures: Record<string, number> = {}) =>
+  startFakeCluster(
+    [
+      ...inNamespace('Event', 'dock', 3),
+      ...inNamespace('Event', 'quay', 9),
+      ...inNamespace('Pod', 'dock', 4),
+    ],
+    failures,
+  );
+
+const SCRIPT = [
+  'kubectl get pods -n dock',
+  'kubectl get events -n "$1"',
+  'kubectl get events -n quay',
+  'for pod in $(kubectl get pods -n dock -l "app=$2"); do',
+  '  kubectl get events -n dock --field-selector "involvedObject.name=$pod"',
+  '  kubectl get secret "$pod" -n dock',
+  'done',
+  'ssh pier kubectl get services -A',
+  'kubectl get "$3" # or kubectl get jobs',
+];
+
+describe('explain SCRIPT', () => {
+  it('ranks known figures, then bounds, and names the costliest list of a loop', async () => {
+    const { kubeconfig } = await startHarbour();
+    const flags = ['--kubeconfig', kubeconfig, '--kubernetes-version=1.38'];
+    const { code, stdout } = await explain(SCRIPT, ...flags);
+
+    expect(code).toBe(0);
+    expect(
+      rowsOf(stdout)
+        .slice(0, 3)
+        .map((cells) => cells.slice(0, 4)),
+    ).toEqual([
+      ['3', 'events', 'etcd', '~9'],
+      ['5', 'events', 'etcd', '~3'],
+      ['2', 'events', 'etcd', 'up to ~12'],
+    ]);
+    expect(linesOf(stdout).at(-1)).toBe(6);
+    for (const line of [
+      'Most keys from etcd: line 3, events, ~9 keys',
+      'Could read more: line 2, events, up to ~12 keys',
+      'Costliest in a loop: line 5, events, ~3 keys, for each pass of the loop on line 4',
+      'Line 8: with ssh it may read another cluster, so it is not measured.',
+      '  Line 9: its resource is a variable.',
+      '  Line 9: it is in a comment.',
+    ])
+      expect(stdout.split('\n')).toContain(line);
+    expect(stdout.match(/^### line \d+/gm)).toEqual(['### line 3']);
+  });
+
+  it('sends no stand-in, and nothing for a get by name or another cluster', async () => {
+    const { kubeconfig, lists, requests } = await startHarbour();
+    const answers = answersOf(await explain(SCRIPT, '--kubeconfig', kubeconfig, '-o', 'json'));
+
+    expect(JSON.stringify(requests.map(({ url }) => url))).not.toMatch(/unknown|Selector/i);
+    expect(lists.join()).not.toMatch(/secrets|services/);
+    expect(answers.map(({ line }) => line)).toEqual([1, 2, 3, 4, 5, 6, 8, 9, 9]);
+    expect(answers[0]?.cost?.sent.objects?.likely).toBe(4);
+    expect(answers[1]).toMatchObject({ upperBound: true });
+    expect(answers[1]?.answer).toMatch(/^The namespace is unknown/);
+    expect(answers[3]?.cost?.sent).not.toHaveProperty('objects');
+    expect(answers[4]).toMatchObject({ loop: 4, cost: { etcd: { keys: { likely: 3 } } } });
+    expect(answers[6]).toMatchObject({ otherCluster: true });
+    expect(answers[7]).toEqual({
+      line: 9,
+      answer: 'This line has no price: its resource is a variable.',
+    });
+  });
+
+  it('takes one sample for each resource and namespace, and at most 20', async () => {
+    const [once, often] = [await startHarbour(), await startHarbour()];
+    const lines = Array.from({ length: 21 }, (_, i) => `kubectl get pods -n n${i}`);
+    await explain(lines, '--kubeconfig', once.kubeconfig);
+    const again = [...lines, 'kubectl get po -n n0 -l a=b', 'kubectl get events -n dock'];
+    const { stderr } = await explain(again, '--kubeconfig', often.kubeconfig);
+
+    const ofFirst = (lists: string[]) => lists.filter((list) => list === 'n0/pods');
+    expect(ofFirst(often.lists)).toEqual(ofFirst(once.lists));
+    expect(often.lists).toContain('dock/events');
+    expect(often.lists).not.toContain('n19/pods');
+    expect(stderr).toContain('no sample for lines 20, 21: a script gets at most 20');
+  });
+
+  it('goes on after a list that is forbidden, and stops after a failure', async () => {
+    const lines = ['kubectl get events -A', 'kubectl get pods -n dock'];
+    const forbids = await startHarbour({ events: 403 });
+    const goesOn = await explain(lines, '--kubeconfig', forbids.kubeconfig);
+    expect(goesOn.stderr).toContain('no sample for line 1:');
+    expect(forbids.lists).toContain('dock/pods');
+
+    const fails = await startHarbour({ events: 400 });
+    const stops = await explain(lines, '--kubeconfig', fails.kubeconfig);
+    expect(stops).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('stopped measuring') as unknown,
+    });
+    expect(fails.lists).not.toContain('dock/pods');
+  });
+
+  it('measures a line that names the context of the source', async () => {
+    const { kubeconfig } = await startHarbour();
+    const lines = [
+      'kubectl --context=prod get pods -n dock',
+      'kubectl --context=pier get pods -n dock',
+    ];
+    const flags = ['--kubeconfig', kubeconfig, '--context=prod', '-o', 'json'];
+    const answers = answersOf(await explain(lines, ...flags));
+    expect(answers.map(({ cost }) => cost?.sent.objects?.likely)).toEqual([4, undefined]);
+  });
+
+  it('guesses without counts, and explains every list with --verbose', async () => {
+    const lines = ['kubectl get pods -n dock', 'kubectl get pods -A', 'kubectl get events -n dock'];
+    const { stdout } = await explain(lines, '--verbose');
+    expect(stdout).toContain('our guess for the costliest: line 3, events, served by etcd');
+    expect(stdout.match(/(?<=^### line )\d+/gm)).toEqual(['3', '2', '1']);
+  });
+
+  it('bounds the later pages of a list whose matches are unknown', async () => {
+    const lines = ['kubectl get pods -A -l "app=$1"', 'kubectl get pods -A'];
+    const { stdout } = await explain(lines, '--keys=2000', '--kubernetes-version=1.32');
+    expect(rowsOf(stdout).map(([line, , , keys]) => [line, keys])).toEqual([
+      ['2', '~1,500'],
+      ['1', 'up to ~1,500'],
+    ]);
+  });
+
+  it('gives a single list the answer that it gets alone', async () => {
+    const alone = await runCommand(['explain', 'kubectl get pods -A -l app=web']);
+    const { stdout } = await explain(['set -eu', 'n=$(kubectl get pods -A -l app=web | wc -l)']);
+    expect(stdout).toBe(alone.stdout);
+  });
+
+  it('keeps the requests that are no kubectl get', async () => {
+    const lines = [
+      'kubectl get nodes',
+      'GET /api/v1/services',
+      'curl -s "$API/api/v1/pods?limit=5"',
+      'curl -s https://chat.example/hook',
+      'curl -s "$API/api/v1/namespaces/$NS/events"',
+      'kubectl delete jobs -n dock -l done=yes',
+    ];
+    expect(linesOf((await explain(lines)).stdout).toSorted()).toEqual([1, 2, 3, 5, 6]);
+  });
+
+  it('exits with 2 if no line has a price, and shows no token', async () => {
+    expect(await explain(['kubectl get "$1"'])).toMatchObject({
+      code: 2,
+      stdout: 'No price\n  Line 1: its resource is a variable.\n',
+    });
+    const { stdout } = await explain(['kubectl get ns --token=hush0123456789', 'kubectl get pv']);
+    expect(stdout).not.toContain('hush');
+  });
+});

@@ -1,0 +1,75 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
+
+const fileOf = (name: string, lines: readonly string[]): string =>
+  join(tempFolder({ [name]: `${lines.join('\n')}\n` }), name);
+
+const piped = (lines: readonly string[], ...flags: string[]) =>
+  runCommand(['explain', ...flags, '-'], { input: `${lines.join('\n')}\n` });
+
+describe('which reader explain takes', () => {
+  const TWO = ['kubectl get nodes', 'kubectl get pods'];
+  const MANIFEST = ['apiVersion: v1', 'kind: Pod', 'args:', '- kubectl get pods -n $NS'];
+  const isScript = ({ stdout }: { stdout: string }): boolean =>
+    /^ +"line": \d+,\n +"(?:loop|way|answer|upper)/m.test(stdout);
+
+  it.each([
+    ['a first line', ['#!/bin/sh', ...TWO]],
+    ['a line of shell', ['set -eu', ...TWO]],
+    ['a variable', ['### Pods', 'kubectl get pods -n $NS']],
+    ['a rule of make', ['all:', '\tkubectl get nodes']],
+    ['prose and a fence', ['Look:', '```', ...TWO, '```']],
+  ])('reads standard input with %s as a script', async (_, lines) =>
+    expect(isScript(await piped(lines, '-o', 'json'))).toBe(true),
+  );
+
+  it.each([
+    ['commands', TWO],
+    ['fenced commands', ['```', ...TWO, '```']],
+    ['a query file', ['### Nodes', 'X=$(kubectl get nodes)', '### Pods', 'list pods']],
+    ['a template', ["kubectl get pods -o go-template='{{range $i := .items}}{{end}}'"]],
+    ['a token for curl', ['T=$(kubectl get secret $S)', 'curl https://h/api/v1/pods']],
+    [
+      'a log',
+      [
+        'kubectl get pods -n $NS -v6',
+        'I0101 10:00:00.000000 1 round_trippers.go:553] GET https://h/api/v1/pods 200 OK',
+      ],
+    ],
+    ['an error', ['kubectl get pods -n $NS', 'etcdserver: mvcc: database space exceeded']],
+    ['a manifest', MANIFEST],
+  ])('keeps its reader for %s', async (_, lines) =>
+    expect(isScript(await piped(lines, '-o', 'json'))).toBe(false),
+  );
+
+  it.each([
+    ['runbook.md', ['```', ...MANIFEST, '```', 'Run `kubectl get nodes`.'], true],
+    ['paste.md', ['kubectl get pods', 'etcdserver: mvcc: database space exceeded'], false],
+    ['team.etcdlist', ['kubectl get pods -n $NS'], false],
+    ['curl.sh', ['curl https://h/api/v1/pods'], false],
+  ])('goes by the name of %s', async (name, lines, expected) =>
+    expect(isScript(await runCommand(['explain', '-o', 'json', fileOf(name, lines)]))).toBe(
+      expected,
+    ),
+  );
+
+  it('takes an argument for a script only if it has several lines', async () => {
+    const line = 'kubectl get pods -n $NS';
+    expect((await runCommand(['explain', line])).stderr).toContain('Replace $NS');
+    expect(isScript(await runCommand(['explain', '-o', 'json', `date\n${line}`]))).toBe(true);
+  });
+
+  it('is named by run for a list with a variable', async () => {
+    const run = async (name: string, line: string): Promise<string> =>
+      (await runCommand(['run', fileOf(name, [line])])).stderr;
+    expect(await run('a.etcdlist', 'kubectl get pods -n $NS')).toMatch(
+      /pipe the file to .*explain -\n/,
+    );
+    expect(await run('a.sh', 'kubectl get pods -n $NS')).toMatch(
+      /variables, run .*explain .*a\.sh/,
+    );
+    expect(await run('a.sh', 'kubectl get all')).not.toContain('variables');
+  });
+});

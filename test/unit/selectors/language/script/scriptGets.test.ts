@@ -1,0 +1,177 @@
+import { describe, expect, it } from 'vitest';
+import { readScript } from '#selectors/language/script/scriptGets';
+import type { ScriptKind } from '#selectors/language/script/scriptShell';
+
+/** Each query without `kubectl get`, or the reason why a get has none. */
+const queries = (text: string, kind: ScriptKind = 'shellscript'): string[] =>
+  readScript(text, kind)
+    .gets.flatMap((get) => ('whyNot' in get ? get.whyNot : get.queries))
+    .map((query) => query.replace('kubectl get ', ''));
+
+const FLAGS = 'a variable may hold flags';
+const IN_DOCK = 'pods --namespace=dock';
+const IN_UNKNOWN = 'pods --namespace=UNKNOWN';
+
+describe('a kubectl get of a script', () => {
+  it.each([
+    ['n=$(kubectl -n dock get pods -o name 2>/dev/null | wc -l)', [IN_DOCK]],
+    ['kubectl get pods 2>&1 -A -l "app=$app"', ['pods --all-namespaces --selector=app=UNKNOWN']],
+    ['mapfile -t all < <(kubectl get pods -n "$(cat ns)")', [IN_UNKNOWN]],
+    ['kubectl get pods,svc -n dock', [IN_DOCK, 'svc --namespace=dock']],
+    ['kubectl get node a "$b"', ['node a', 'node UNKNOWN']],
+    ['kubectl get node/a ns/b', ['node/a', 'ns/b']],
+    ['kubectl get pods --token=hidden -w', ['pods --watch']],
+    ['minikube kubectl -- get pods -n dock', [IN_DOCK]],
+    ['"$dir"/bin/kubectl get pods -n dock', [IN_DOCK]],
+    ['timeout 9 bash -c "until kubectl get pods -n $1; do :; done"', [IN_UNKNOWN]],
+    ['echo dock | xargs -n 1 kubectl get pods -n', [IN_UNKNOWN]],
+    ['echo dock | xargs -I% kubectl get pods -n %', [IN_UNKNOWN]],
+    ["echo dock | xargs -n 1 sh -c 'kubectl get pods -n $0'", [IN_UNKNOWN]],
+    ['kubectl get pods -n {{ space }}', [IN_UNKNOWN]],
+    ['kubectl get --raw "/api/v1/namespaces/$1/pods"', ['--raw=/api/v1/namespaces/UNKNOWN/pods']],
+    ['kubectl get "$1" -A', ['its resource is a variable']],
+    ['kubectl get pods "$@"', [FLAGS]],
+    ['kubectl get pods "${extra[@]}"', [FLAGS]],
+    ['kubectl get pods $GET_OPTS', [FLAGS]],
+    ['kubectl get pods -A $more', [FLAGS]],
+    ['kubectl get pods ${ns:+-n $ns}', [FLAGS]],
+    ['kubectl $where get pods', [FLAGS]],
+    ['kubectl get pods --chunk-size=$size', ['a flag depends on a variable']],
+    ['kubectl get pods --export', ['unknown flag: --export']],
+    [
+      'kubectl get pods --field-selector "a=b,$c"',
+      ['its field is a variable, and may have an index'],
+    ],
+    ['kubectl get --raw "/api/v1/pods?$query"', ['its URL has a variable']],
+  ])('is read from %j', (line, expected) => expect(queries(line)).toEqual(expected));
+
+  it.each([
+    ['NS=dock', IN_DOCK],
+    ['export NS="dock"', IN_DOCK],
+    ['local a NS=dock', IN_DOCK],
+    ['A=do; NS=${A}ck', IN_DOCK],
+    ['NS=dock; helm install --set NS=quay; echo NS=pier', IN_DOCK],
+    ['NS=dock; NS=quay', IN_UNKNOWN],
+    ['NS=dock; read -r NS', IN_UNKNOWN],
+    ['NS=dock; for NS in a b; do :; done', IN_UNKNOWN],
+    ['NS+=dock', IN_UNKNOWN],
+    ['NS=dock make', IN_UNKNOWN],
+    ['NS=${1:-dock}', IN_UNKNOWN],
+    ['NS=dock*', IN_UNKNOWN],
+    ['[ -z "$NS" ] && NS=dock', IN_UNKNOWN],
+  ])('takes its namespace from %j', (before, expected) =>
+    expect(queries(`${before}\nkubectl get pods -n "$NS"`)).toEqual([expected]),
+  );
+
+  it.each([
+    ['KC="kubectl -n dock"; $KC get pods', IN_DOCK],
+    ['IN="-n $1"; kubectl get pods $IN', IN_UNKNOWN],
+    ['S="a in (b)"; kubectl get pods -l "$S"', "pods '--selector=a in (b)'"],
+    ['KUBECTL=$(which kubectl); $KUBECTL get pods', 'pods'],
+    ['NS=dock; kubectl get pods -n ${NS%k}', IN_UNKNOWN],
+    ['KUBECTL=kubectl; KUBECTL="kubectl -n dock"; $KUBECTL get pods', FLAGS],
+    ['IN=""; IN="-A"; kubectl get pods $IN', FLAGS],
+  ])('expands the variables of %j', (script, expected) =>
+    expect(queries(script)).toEqual([expected]),
+  );
+
+  it('knows the innermost loop that repeats it', () => {
+    const script = [
+      'for ns in $(kubectl get ns); do',
+      '  until kubectl get jobs; do',
+      '    kubectl get events',
+      '  done',
+      '  kubectl get pods | while read -r pod; do kubectl get pod "$pod"; done',
+      'done < <(kubectl get nodes)',
+      'watch kubectl get pods',
+    ];
+    for (const ending of ['\n', '\r\n', '\r']) {
+      const { gets } = readScript(script.join(ending), 'shellscript');
+      expect(gets.map(({ line, loop }) => `${line} in ${loop ?? 'none'}`)).toEqual([
+        ...['1 in none', '2 in 2', '3 in 2', '5 in 1', '5 in 5', '6 in none', '7 in 7'],
+      ]);
+    }
+  });
+
+  it.each([
+    ['ssh quay kubectl get pods', { by: 'word', word: 'ssh' }],
+    ['ssh quay "cd ops; kubectl get pods"', { by: 'word', word: 'ssh' }],
+    ['ssh quay bash <<EOF\nkubectl get pods\nEOF', { by: 'word', word: 'ssh' }],
+    ['KUBECONFIG=quay kubectl get pods', { by: 'word', word: 'KUBECONFIG=' }],
+    ['kubectl get pods -s "$url"', { by: 'word', word: '--server' }],
+    ['kubectl --context quay get pods', { by: 'context', name: 'quay' }],
+    ['date\nkubectx quay\nkubectl get pods', { by: 'switch', line: 2 }],
+    ['kubectl get pods\nkubectx quay', undefined],
+    ['ssh quay date; KUBECONFIG=quay helm list; kubectl get pods', undefined],
+    ['bash <<EOF\nkubectl get pods\nEOF', undefined],
+  ])('knows whether %j may read another cluster', (script, elsewhere) =>
+    expect(readScript(script, 'shellscript').gets).toMatchObject([{ elsewhere }]),
+  );
+});
+
+it('names the lines that only mention kubectl get', () => {
+  const script = [
+    '# kubectl get pods',
+    'echo "Run: kubectl get pods"; kubectl get nodes',
+    'echo watch "kubectl get pods"',
+    'cat <<EOF',
+    'kubectl \\',
+    '  get pods',
+    'EOF',
+    'k get pods',
+    'kubectl config get-contexts; kubectl version | grep get',
+  ];
+  const { gets, mentions } = readScript(script.join('\n'), 'shellscript');
+  expect(gets).toMatchObject([{ line: 2, written: 'kubectl get nodes' }]);
+  expect(mentions.map(({ line }) => line)).toEqual([1, 2, 3, 5, 8]);
+  expect(mentions[0]?.whyNot).toBe('it is in a comment');
+});
+
+it('reads the recipes and variables of a Makefile', () => {
+  const makefile = [
+    'NS := dock',
+    'OTHER ?= quay',
+    'KUBECTL = kubectl -n $(NS)',
+    'NODES = $(shell kubectl get nodes)',
+    'status:',
+    '\t@$(KUBECTL) get pods',
+    '\t-kubectl get pods -n $(OTHER)',
+    '\tfor NS in $$(kubectl get ns); do \\',
+    '\t  kubectl get pods -n $${NS} -l app=$$NS; done',
+  ].join('\n');
+  expect(queries(makefile, 'makefile')).toEqual([
+    ...['nodes', IN_DOCK, IN_UNKNOWN, 'ns', `${IN_UNKNOWN} --selector=app=UNKNOWN`],
+  ]);
+  expect(readScript(makefile, 'makefile').gets.at(-1)).toMatchObject({ line: 9, loop: 8 });
+  expect(readScript(`${makefile}\nexport KUBECONFIG = a`, 'makefile').gets[0]).toMatchObject({
+    elsewhere: { by: 'switch', line: 10 },
+  });
+});
+
+it('reads the code of a Markdown file, and not its prose or output', () => {
+  const runbook = [
+    "Don't wait for kubectl get to end. Run `kubectl get nodes`.",
+    '```console',
+    '$ kubectl get pods -n <your namespace>',
+    "while it's slow",
+    '$ kubectl get jobs',
+    'kubectl get cm',
+    '```',
+    '> ~~~sh',
+    '> kubectl get \\',
+    '>   ns',
+    '> ~~~',
+    '```yaml',
+    'command: kubectl get secrets',
+    '```',
+    '    kubectl get pv',
+  ];
+  for (const text of [runbook.join('\n'), runbook.join('\r\n')]) {
+    const { gets, mentions } = readScript(text, 'markdown');
+    expect(queries(text, 'markdown')).toEqual(['nodes', IN_UNKNOWN, 'jobs', 'cm', 'ns', 'pv']);
+    expect(gets.filter(({ loop }) => loop !== undefined)).toEqual([]);
+    expect(mentions).toEqual(
+      [1, 13].map((line) => ({ line, whyNot: 'it is not in a block of shell' })),
+    );
+  }
+});
