@@ -4,20 +4,16 @@ import { unmappedText } from '#common/sourceText/mappedText';
 import { contains, type Span } from '#common/sourceText/span';
 import { isSwitch } from '../query/scriptLines';
 import { parseScript, type StandIn } from '../shell/script';
+import { withCalls, type PlacedCommand } from './scriptFunctions';
 import type { ScriptShell } from './scriptShell';
 import { WORD_BREAK } from './scriptVariables';
 
 /** Variables are replaced, and spans are those of the file. */
 type Words = readonly ShellWord[];
 
-export interface ScriptCommand {
-  readonly words: Words;
+export interface ScriptCommand extends PlacedCommand {
   /** The commands that hand it to a shell, such as `ssh host` or `sh -c`. */
   readonly outer: Words;
-  /** The offset of the innermost loop that repeats it. */
-  readonly loop: number | undefined;
-  /** The offset of the last command above it that switches the cluster or namespace. */
-  readonly lastSwitch: number | undefined;
 }
 
 type FoundCommand = Pick<ScriptCommand, 'words' | 'outer'>;
@@ -30,9 +26,11 @@ const startOf = ({ words }: FoundCommand): number => words[0]?.span.start ?? 0;
 
 const KEYWORD = /^(?:do|then|else|time|!)$/;
 
-export function findCommands({ text, parts }: ScriptShell, standIn: StandIn): ScriptCommand[] {
+export function findCommands(shell: ScriptShell, standIn: StandIn): ScriptCommand[] {
+  const { text, parts, areInOrder } = shell;
   let lastSwitch: number | undefined;
-  return parts.flatMap(({ start, end }) => {
+  const commands = parts.flatMap(({ start, end }) => {
+    if (!areInOrder) lastSwitch = undefined;
     const found = readCommands(text.slice(0, end), start, standIn, (span) => span, []);
     const loops: { readonly start: number; readonly body: number }[] = [];
     return found
@@ -54,6 +52,7 @@ export function findCommands({ text, parts }: ScriptShell, standIn: StandIn): Sc
         return placed;
       });
   });
+  return withCalls(commands, text);
 }
 
 /** Words before a quoted script. Each level of such scripts reads its text again. */

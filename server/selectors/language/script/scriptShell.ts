@@ -9,6 +9,8 @@ export interface ScriptShell {
   readonly text: string;
   /** The parts that are code. Each is read by itself, so that an open quote in one hides no other. */
   readonly parts: readonly Span[];
+  /** The parts run one after another, as a runbook's blocks do, and a Makefile's rules do not. */
+  readonly areInOrder: boolean;
 }
 
 /** A value that a template engine fills in, such as `{{ namespace }}`. */
@@ -19,9 +21,17 @@ const asVariable = (placeholder: string): string => '$'.padEnd(placeholder.lengt
 export function findShell(file: string, kind: ScriptKind): ScriptShell {
   const text = file.replace(TEMPLATE, asVariable);
   if (kind === 'markdown') return shellOfMarkdown(text);
+  if (kind === 'makefile') return shellOfRules(text);
+  return { text, parts: [{ start: 0, end: text.length }], areInOrder: true };
+}
 
-  const shell = kind === 'makefile' ? withShellVariables(recipesOf(text)) : text;
-  return { text: shell, parts: [{ start: 0, end: text.length }] };
+/** The line that begins a rule, unless it continues the line above. */
+const RULE_START = /^(?<!\\\r?\n)[^\s#=:][^\n#=:]*:(?!=)/gm;
+
+function shellOfRules(makefile: string): ScriptShell {
+  const starts = [0, ...Array.from(makefile.matchAll(RULE_START), ({ index }) => index)];
+  const parts = starts.map((start, i) => ({ start, end: starts[i + 1] ?? makefile.length }));
+  return { text: withShellVariables(recipesOf(makefile)), parts, areInOrder: false };
 }
 
 /** Writes make's `$(NAME)` and `$$name` as a shell's variables. The shell's get an underscore, which keeps the length. */
@@ -68,7 +78,7 @@ function shellOfMarkdown(markdown: string): ScriptShell {
   const text = markdown
     .replace(PLACEHOLDER, asVariable)
     .replace(QUOTATION, (mark) => ' '.repeat(mark.length));
-  return { text, parts: parts.toSorted((a, b) => a.start - b.start) };
+  return { text, parts: parts.toSorted((a, b) => a.start - b.start), areInOrder: true };
 }
 
 /** The span of a match's group. `offset` is where the searched text begins. */

@@ -46,10 +46,18 @@ function standInFor(assignments: readonly Assignment[]): StandIn {
   const byName = groupBy(assignments, ({ name }) => name);
   const texts = new Map([...byName].map(([name, all]) => [name, knownValue(all)]));
   const withFlags = new Set(assignments.filter(holdsFlags).map(({ name }) => name));
+  const namespaceFlags = new Set(
+    [...withFlags].filter((name) => byName.get(name)?.every(isNamespaceFlag)),
+  );
   return (written, isQuoted) => {
     const [, name = '', rest = ''] = /^\$\{?(\w+|[@*])(.*?)\}?$/s.exec(written) ?? [];
     const value = rest === '' ? texts.get(name) : undefined;
     if (value !== undefined) return value.replace(/[ \ue002]+/g, isQuoted ? ' ' : WORD_BREAK);
+
+    // Whichever it is, the list reads at most all namespaces.
+    const isOptionalFlag = /^:?\+ ?(?:-n |--namespace[ =])\S+$/.test(rest);
+    if (isOptionalFlag || (rest === '' && namespaceFlags.has(name)))
+      return `--namespace=${SOME_VALUE}`;
 
     const hasFlags = withFlags.has(name) || /^:?[-+]["']?-/.test(rest);
     if (KUBECTL_NAME.test(name)) return hasFlags ? `kubectl${WORD_BREAK}${SOME_FLAGS}` : 'kubectl';
@@ -64,6 +72,11 @@ function knownValue([only, ...others]: readonly Assignment[]): string | undefine
 }
 
 const holdsFlags = ({ value }: Assignment): boolean => /(?:^|[ \ue002])--?[A-Za-z]/.test(value);
+
+const NAMESPACE_FLAG = /^(?:|-A|--all-namespaces|(?:-n|--namespace)[ =\ue002][^ \ue002]+)$/;
+
+const isNamespaceFlag = ({ value, isOpen }: Assignment): boolean =>
+  !isOpen && NAMESPACE_FLAG.test(value);
 
 const unknownValue = (name: string): Assignment => ({ name, value: '', isOpen: true });
 

@@ -34,7 +34,8 @@ describe('a kubectl get of a script', () => {
     ['kubectl get pods "${extra[@]}"', [FLAGS]],
     ['kubectl get pods $GET_OPTS', [FLAGS]],
     ['kubectl get pods -A $more', [FLAGS]],
-    ['kubectl get pods ${ns:+-n $ns}', [FLAGS]],
+    ['kubectl get pods ${ns:+-n $ns}', [IN_UNKNOWN]],
+    ['kubectl get pods ${app:+-l $app}', [FLAGS]],
     ['kubectl $where get pods', [FLAGS]],
     ['kubectl get pods --chunk-size=$size', ['a flag depends on a variable']],
     ['kubectl get pods --export', ['unknown flag: --export']],
@@ -70,7 +71,10 @@ describe('a kubectl get of a script', () => {
     ['KUBECTL=$(which kubectl); $KUBECTL get pods', 'pods'],
     ['NS=dock; kubectl get pods -n ${NS%k}', IN_UNKNOWN],
     ['KUBECTL=kubectl; KUBECTL="kubectl -n dock"; $KUBECTL get pods', FLAGS],
-    ['IN=""; IN="-A"; kubectl get pods $IN', FLAGS],
+    ['IN=""; IN="-A"; IN="-n $2"; kubectl get pods $IN', IN_UNKNOWN],
+    ['IN="-A"; IN="-n a -l b"; kubectl get pods $IN', FLAGS],
+    ['IN="-A"; read -r IN; kubectl get pods $IN', FLAGS],
+    ['POD=""; POD=""; kubectl get pods $POD', 'pods UNKNOWN'],
   ])('expands the variables of %j', (script, expected) =>
     expect(queries(script)).toEqual([expected]),
   );
@@ -107,6 +111,38 @@ describe('a kubectl get of a script', () => {
   ])('knows whether %j may read another cluster', (script, elsewhere) =>
     expect(readScript(script, 'shellscript').gets).toMatchObject([{ elsewhere }]),
   );
+});
+
+it('gives a function the loop and the cluster of its calls', () => {
+  const script = [
+    'pods() { kubectl get pods; pods; }',
+    'function jobs {',
+    '  kubectl get jobs',
+    '  pods',
+    '}',
+    'nodes()',
+    '{',
+    '  kubectl get nodes',
+    '}',
+    'kubectl get ns',
+    'while ! jobs; do echo nodes; done',
+    'kubectx quay',
+    'if nodes; then date; fi',
+  ];
+  expect(readScript(script.join('\n'), 'shellscript').gets).toMatchObject([
+    { line: 1, loop: 11, elsewhere: undefined },
+    { line: 3, loop: 11, elsewhere: undefined },
+    { line: 8, loop: undefined, elsewhere: { by: 'switch', line: 12 } },
+    { line: 10, loop: undefined, elsewhere: undefined },
+  ]);
+});
+
+it("keeps a switch within its rule of a Makefile, but not within a runbook's block", () => {
+  const linesElsewhere = (text: string, kind: ScriptKind): number[] =>
+    readScript(text, kind).gets.flatMap(({ line, elsewhere }) => (elsewhere ? line : []));
+  const makefile = 'a:\n\tkubectx quay\n\tkubectl get ns\nb:\n\tkubectl get ns';
+  expect(linesElsewhere(makefile, 'makefile')).toEqual([3]);
+  expect(linesElsewhere('Run `kubectx quay`.\nThen `kubectl get ns`.', 'markdown')).toEqual([2]);
 });
 
 it('names the lines that only mention kubectl get', () => {
