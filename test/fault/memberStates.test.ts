@@ -1,5 +1,5 @@
 /**
- * Three real members in five states, and an election. The terminal and VS Code must agree with
+ * Three real members in seven states, and an election. The terminal and VS Code must agree with
  * `etcdctl endpoint status`. `MEMBERS_LOG=FILE` records the first line of each answer, and its time.
  */
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -279,7 +279,9 @@ describe.skipIf(isMissing)('three members', () => {
       return (await cluster.status(own))[0]?.errors.join().includes('NOSPACE') === true;
     };
     await waitFor(hasAlarm);
-    expect((await terminal(cluster, [own], 'usage')).stdout).toMatch(/^✕ alarm NOSPACE/);
+    expect((await terminal(cluster, [own], 'usage')).stdout).toMatch(
+      /^✕ alarm NOSPACE on member \w+/,
+    );
     await client.request('etcdList/probe', null);
     await expect
       .poll(() => shown(client))
@@ -307,6 +309,55 @@ describe.skipIf(isMissing)('three members', () => {
       expect(text).not.toContain('members read');
       expect(code).toBe(0);
     }
+  });
+
+  it('with one replaced by a member of another cluster, say so first', async () => {
+    const { cluster, leader, own, other } = await start(['3.6', '3.6', '3.6']);
+    await other.kill();
+    const stranger = await cluster.startOther();
+
+    for (const asked of [
+      [stranger, own, leader],
+      [own, leader, stranger],
+    ]) {
+      for (const command of ['usage', 'overview', 'doctor']) {
+        const { stdout, text } = await terminal(cluster, asked, command);
+        expect(stdout).toMatch(/^(?:✕ t|T)he endpoints belong to different clusters/);
+        expect(text).not.toMatch(/Nothing stands out|members read/);
+      }
+      const probe = await terminal(cluster, asked, 'probe');
+      expect(probe.stderr).toMatch(/^warning: the endpoints belong to different clusters/m);
+    }
+    const all = [own, leader, stranger];
+    const json = await terminal(cluster, all, 'overview', '-o', 'json');
+    expect(JSON.parse(json.stdout)).toMatchObject({ status: 'trouble' });
+    expect((await terminal(cluster, all, 'doctor')).code).toBe(1);
+    expect((await terminal(cluster, all, ...GET)).stdout).toContain(KEY);
+
+    const client = await editor(cluster, all);
+    expect(shown(client)).toMatchObject({ sideBar: 'different clusters', hasWarning: true });
+    expect(shown(client).statusBar).toBe('$(warning) etcd prod · different clusters');
+    expect(shown(client).tooltip).toContain(`${stranger.endpoint} to `);
+    expect((await listInEditor(client)).total.returned).toBe(1);
+  });
+
+  it('with a learner, count and advise only the others', async () => {
+    const { cluster, own } = await start(['3.6', '3.6', '3.6']);
+    const learner = await cluster.addLearner();
+    await waitFor(async () =>
+      (await cluster.etcdctl([own], 'member', 'list')).includes(learner.url),
+    );
+
+    const urls = cluster.members.map(({ url }) => url).toSorted();
+    for (const command of ['usage', 'overview', 'probe', 'doctor']) {
+      const one = await terminal(cluster, [own], command);
+      expect(one.stdout).toContain('1 of 3 members read');
+      expect(one.stderr).toContain(`--endpoints '${urls.join(',')}'`);
+      const advised = await terminal(cluster, cluster.members, command);
+      expect(advised.text).not.toContain('members read');
+      expect(advised.code).toBe(0);
+    }
+    expect(shown(await editor(cluster, [own])).sideBar).toContain('1 of 3 members read');
   });
 
   it('in an election, answer a list from a single endpoint', async () => {

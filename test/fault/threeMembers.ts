@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { startEtcd, type EtcdVersion, type RunningEtcd } from '#test/etcd/etcdServer';
 import { makeCertificates } from '#test/network/certificates';
-import { reservePorts } from '#test/network/ports';
+import { reservePort, reservePorts } from '#test/network/ports';
+import { waitFor } from '#test/waitFor';
 
 export const QUOTA_BYTES = 8_000_000;
 
@@ -112,8 +113,32 @@ export async function startThreeMembers(versions: readonly EtcdVersion[], electi
     });
   };
 
+  /** Starts one more etcd with the same certificates. Without flags, it is a cluster of its own. */
+  const startOther = async (...extraArgs: string[]): Promise<RunningEtcd> => {
+    const other = await startEtcd('3.6', { tls: { certificates, mode: 'mutual' }, extraArgs });
+    onTestFinished(() => other.stop());
+    return other;
+  };
+
   return {
     members,
+    startOther,
+
+    async addLearner(): Promise<RunningEtcd> {
+      const peer = `http://127.0.0.1:${await reservePort()}`;
+
+      // etcd refuses a new member until the others have been connected for a while.
+      const args = ['member', 'add', 'learner', '--learner', `--peer-urls=${peer}`];
+      await waitFor(async () => (await etcdctl(members, ...args)).includes('added'));
+      const peers = [...network.urls.map((url, i) => `m${i}=${url}`), `learner=${peer}`];
+      return startOther(
+        '--name=learner',
+        `--listen-peer-urls=${peer}`,
+        `--initial-advertise-peer-urls=${peer}`,
+        `--initial-cluster=${peers.join(',')}`,
+        '--initial-cluster-state=existing',
+      );
+    },
     tls: { ca, cert, key },
     etcdctl,
     cutOff: (member: RunningEtcd) => network.isolate(members.indexOf(member)),

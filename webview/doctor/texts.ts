@@ -1,15 +1,20 @@
+import { upperFirst } from '#common/text/sentences';
 import {
   diagnosedCoverage,
+  diagnosedSplit,
   type DiagnosedEndpoint,
   type DoctorReport,
   type DiagnosisCheck,
 } from '#protocol/connections/connections';
-import { coverageText } from '#protocol/connections/members';
+import { coverageText, splitText } from '#protocol/connections/members';
 
 export const failedCheck = ({ checks }: DiagnosedEndpoint): DiagnosisCheck | undefined =>
   checks.find(({ outcome }) => outcome === 'failed');
 
 export function verdictText(report: DoctorReport): string {
+  const split = diagnosedSplit(report.endpoints);
+  if (split) return upperFirst(splitText(split));
+
   const coverage = diagnosedCoverage(report.endpoints);
   return checksText(report) + (coverage ? ` ${coverageText(coverage)}.` : '');
 }

@@ -1,9 +1,14 @@
 /** `doctor`: checks a connection step by step and says how to repair it. */
 import { toPlainUtf8 } from '#common/files/decodedText';
 import { shellWord } from '#common/shell/shellWord';
+import { upperFirst } from '#common/text/sentences';
 import { alignRow, columnWidths } from '#common/text/table';
-import { diagnosedCoverage, type DiagnosedEndpoint } from '#protocol/connections/connections';
-import { coverageText } from '#protocol/connections/members';
+import {
+  diagnosedCoverage,
+  diagnosedSplit,
+  type DiagnosedEndpoint,
+} from '#protocol/connections/connections';
+import { coverageText, splitText } from '#protocol/connections/members';
 import type {
   ApiServerCertificate,
   ConnectionWords,
@@ -29,7 +34,7 @@ const WORDS: ConnectionWords = {
   root: (root) => `--root ${shellWord(root)}`,
 };
 
-/** Checks the connection to etcd, and prints the results. Fails when a check of any endpoint fails. */
+/** Checks the connection to etcd, and prints the results. Fails when a check fails, or the endpoints are of different clusters. */
 export async function runDoctor({ connection }: SourcePlan, context: Context): Promise<ExitCode> {
   const { tls, auth, ...config } = await connectionConfig(connection, context);
   const { connect } = await import('#engine/etcd/connect');
@@ -48,14 +53,21 @@ export async function runDoctor({ connection }: SourcePlan, context: Context): P
 
   const diagnosed: DiagnosedEndpoint[] = [];
   for await (const found of examineConnection(subject, context.signal, context.clock.now())) {
-    await context.rows.write(textOf(found));
     diagnosed.push(found);
+    context.notes.status(`checked ${found.endpoint} …`);
   }
+
+  // This comes first, since it may explain the other failures, such as an empty member.
+  const split = diagnosedSplit(diagnosed);
+  context.notes.clearStatus();
+  if (split) await context.rows.write(`${upperFirst(splitText(split))}\n`);
+  await context.rows.write(diagnosed.map(textOf).join(''));
 
   const coverage = diagnosedCoverage(diagnosed);
   if (coverage) await context.rows.write(`${coverageText(coverage)}\n`);
   noteCoverage(coverage, context);
-  return diagnosed.some(({ fix }) => fix !== undefined) ? ExitCode.failed : ExitCode.done;
+  const hasFailed = split !== undefined || diagnosed.some(({ fix }) => fix !== undefined);
+  return hasFailed ? ExitCode.failed : ExitCode.done;
 }
 
 /** Names the files that a manifest chose, since the user did not type them. */

@@ -1,16 +1,25 @@
 /** `probe`: which etcd this is, and whether it has RangeStream. */
 import { NO_LEADER } from '#common/text/quorum';
-import { groupBy } from '#common/collections/groupBy';
 import { cellText } from '#common/text/escape';
 import { bytesText } from '#common/text/numbers';
 import { alignTable } from '#common/text/table';
 import { findDivergence } from '#engine/etcd/divergence';
 import { isDenied } from '#engine/etcd/errors';
 import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
-import { listMembers, matchMembers, MEMBER_NOTE_MS } from '#engine/sources/clusterMembers';
+import {
+  compareClusters,
+  listMembers,
+  matchMembers,
+  MEMBER_NOTE_MS,
+} from '#engine/sources/clusterMembers';
 import { probeRangeStream, type RangeStreamProbe } from '#engine/etcd/probe';
 import { rootBytes } from '#engine/kube/resources/resources';
-import { coverageText, describeMixedStreams, findCoverage } from '#protocol/connections/members';
+import {
+  coverageText,
+  describeMixedStreams,
+  findCoverage,
+  splitText,
+} from '#protocol/connections/members';
 import type { SourcePlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { ExitCode } from '../exit';
@@ -22,9 +31,10 @@ export function runProbe(plan: SourcePlan, context: Context): Promise<ExitCode> 
   return withSource(plan.connection, context, async (source) => {
     const etcd = requireEtcd(source).reader;
     const { signal } = context;
-    const { lines, statuses } = await readStatuses(etcd, context);
+    const { lines, statuses, isSplit } = await readStatuses(etcd, context);
     const members = matchMembers(await listMembers(etcd, signal, MEMBER_NOTE_MS), statuses);
-    const coverage = findCoverage(members, etcd.endpoints.length - statuses.length);
+    const silent = etcd.endpoints.length - statuses.length;
+    const coverage = isSplit ? undefined : findCoverage(members, silent);
     if (coverage) lines.push(coverageText(coverage));
 
     const serializable = etcd.serializable || statuses.some(lacksLeader);
@@ -44,7 +54,7 @@ const lacksLeader = ({ errors }: MemberStatus): boolean => errors.includes(NO_LE
 async function readStatuses(
   etcd: EtcdReader,
   context: Context,
-): Promise<{ lines: string[]; statuses: MemberStatus[] }> {
+): Promise<{ lines: string[]; statuses: MemberStatus[]; isSplit: boolean }> {
   const rows = [['ENDPOINT', 'VERSION', 'REVISION', 'DB SIZE', 'MEMBER', 'ROLE']];
   const problems: string[] = [];
   const failures: unknown[] = [];
@@ -72,43 +82,13 @@ async function readStatuses(
 
   if (failures.length === etcd.endpoints.length) throw failures[0];
 
-  const clusters = await describeClusters(etcd, members, context.signal);
-  if (clusters)
-    warn(
-      context,
-      `the endpoints belong to different clusters: ${clusters}. A read may go to any of them, so give the endpoints of only one.`,
-    );
+  const split = await compareClusters(etcd, members, context.signal);
+  if (split) warn(context, splitText(split));
   const endpoints = members.map(({ endpoint }) => endpoint);
   const diverged = await findDivergence(etcd, endpoints, context.signal);
   if (diverged.length > 0) warn(context, divergenceText(diverged));
   const lines = [...alignTable(rows, { isRight: isRightAligned }), ...problems];
-  return { lines, statuses: members };
-}
-
-/** What shows that the members are of different clusters; undefined if nothing does. */
-async function describeClusters(
-  etcd: EtcdReader,
-  members: readonly MemberStatus[],
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const names = (group: readonly MemberStatus[]): string =>
-    group.map(({ endpoint }) => endpoint).join(', ');
-  const clusters = [...groupBy(members, ({ clusterId = 0n }) => clusterId.toString(16))];
-  if (clusters.length > 1)
-    return clusters.map(([id, group]) => `${names(group)} to ${id}`).join('; ');
-
-  // Single etcds with default flags all have the same IDs. But one member's revision never falls.
-  for (const twins of groupBy(members, ({ memberId }) => String(memberId)).values()) {
-    const [first, second] = twins;
-    if (first === undefined || second === undefined) continue;
-
-    const again = await etcd.status(first.endpoint, { signal });
-    const seen = again.memberId === first.memberId ? [...twins, again] : twins;
-    if (seen.some(({ revision }, i) => revision < (seen[i - 1]?.revision ?? 0n)))
-      return `${names(twins)} have the same member ID, but different revisions`;
-  }
-
-  return undefined;
+  return { lines, statuses: members, isSplit: split !== undefined };
 }
 
 function divergenceText(members: readonly MemberStatus[]): string {

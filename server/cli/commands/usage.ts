@@ -4,6 +4,7 @@ import { bytesText, thousands } from '#common/text/numbers';
 import { lineWidth } from '#common/text/wrapText';
 import type { EtcdUsage } from '#protocol/reports/etcdUsage';
 import { coverageOf, findMemberTroubles } from '#diagnosis/usage/describeMembers';
+import { alarmNames, alarmText } from '#diagnosis/usage/describeTrouble';
 import { describeBackup, etcdReport, outsideText, readCostText } from '#diagnosis/usage/etcdReport';
 import {
   describeFailedReads,
@@ -60,7 +61,7 @@ async function measure(source: Source, plan: UsagePlan, context: Context): Promi
 /** Prints what the CSV leaves out: errors, alarms, gaps, notes, and keys outside of the root. */
 function noteLeftOut(usage: EtcdUsage, context: Context): void {
   for (const { finding } of findMemberTroubles(usage)) warn(context, finding.title);
-  for (const { alarm } of usage.alarms) warn(context, `etcd has the alarm ${alarm}`);
+  for (const name of alarmNames(usage)) warn(context, `etcd has the ${alarmText(name, usage)}`);
   for (const gap of [...describeReadGaps(usage), ...describeFailedReads(usage)]) warn(context, gap);
   for (const text of [...describeBackup(usage), ...describeNamespace(usage)]) note(context, text);
   const outside = outsideText(usage);

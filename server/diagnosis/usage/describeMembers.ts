@@ -1,10 +1,16 @@
 /** Says which members a report on etcd read, and what they report about themselves. */
 import { CHECK_QUORUM } from '#common/text/quorum';
 import { plainText } from '#common/text/escape';
-import { asSentence } from '#common/text/sentences';
-import { coverageText, findCoverage } from '#protocol/connections/members';
+import { asSentence, upperFirst } from '#common/text/sentences';
+import {
+  coverageText,
+  findCoverage,
+  SPLIT_ADVICE,
+  SPLIT_TITLE,
+  splitEvidence,
+} from '#protocol/connections/members';
 import type { MemberCoverage } from '#protocol/connections/members';
-import type { EtcdUsage, MemberError } from '#protocol/reports/etcdUsage';
+import type { EndpointCluster, EtcdUsage, MemberError } from '#protocol/reports/etcdUsage';
 import type { Finding, HealthCheck } from '#protocol/reports/report';
 
 export const coverageOf = ({ members, silent }: EtcdUsage): MemberCoverage | undefined =>
@@ -29,8 +35,27 @@ export interface MemberTrouble {
   readonly finding: Finding;
 }
 
-/** Describes the errors in the members' statuses other than alarms, a missing leader first. */
-export function findMemberTroubles({ memberErrors = [], databases }: EtcdUsage): MemberTrouble[] {
+/** Describes what is wrong with the members, apart from alarms. Different clusters come first. */
+export function findMemberTroubles(usage: EtcdUsage): MemberTrouble[] {
+  const errors = describeErrors(usage);
+  return usage.split ? [describeSplit(usage.split), ...errors] : errors;
+}
+
+function describeSplit(split: readonly EndpointCluster[]): MemberTrouble {
+  const evidence = splitEvidence(split);
+  const clause = `${SPLIT_TITLE} (${evidence})`;
+  const finding: Finding = {
+    ...STATED_ERROR,
+    title: upperFirst(SPLIT_TITLE),
+    figures: [evidence, 'the objects in this report are those of only one'],
+    nextStep: SPLIT_ADVICE,
+    summary: asSentence(clause),
+  };
+  return { check: { status: 'trouble', text: SPLIT_TITLE }, clause, finding };
+}
+
+/** Describes the errors in the members' statuses, a missing leader first. */
+function describeErrors({ memberErrors = [], databases }: EtcdUsage): MemberTrouble[] {
   const leaderless = memberErrors.filter(({ kind }) => kind === 'noLeader');
   const others = memberErrors.filter(({ kind }) => kind === 'other').map(describeError);
   if (leaderless.length === 0) return others;

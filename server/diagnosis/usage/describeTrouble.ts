@@ -23,6 +23,9 @@ type Room = 'tight' | 'unknown' | 'partial' | 'enough';
 
 export const isUnread = ({ endpoint }: ClusterMember): boolean => endpoint === undefined;
 
+const lacksMember = (members: readonly ClusterMember[]): boolean =>
+  members.some((member) => isUnread(member) || member.isUnlisted);
+
 export function judgeRoom({ databases, members, isKine }: Cluster): Room {
   // etcd's limits do not apply to kine's database.
   if (isKine) return 'unknown';
@@ -37,17 +40,17 @@ export function judgeRoom({ databases, members, isKine }: Cluster): Room {
     return 'unknown';
   }
 
-  return members.length === 0 || members.some(isUnread) ? 'partial' : 'enough';
+  return members.length === 0 || lacksMember(members) ? 'partial' : 'enough';
 }
 
 /** A smaller database is not worth the risk of a repair: this is 5 % of etcd's default quota. */
-export const MIN_REPAIRED_BYTES = 100_000_000;
+const MIN_REPAIRED_BYTES = 100_000_000;
 
 /** Whether every member is known to be small and healthy, so that nothing needs compacting, defragmenting or deleting. */
 export function needsNoRepair(cluster: Cluster): boolean {
   const { databases, members, alarms, lacksAlarms, memberErrors = [] } = cluster;
   const isSmall = databases.every(({ sizeBytes }) => sizeBytes < MIN_REPAIRED_BYTES);
-  const isKnown = databases.length > 0 && !members.some(isUnread) && lacksAlarms !== true;
+  const isKnown = databases.length > 0 && !lacksMember(members) && lacksAlarms !== true;
   const isHealthy = alarms.length + memberErrors.length === 0 && judgeRoom(cluster) !== 'tight';
   return isSmall && isKnown && isHealthy;
 }
@@ -115,7 +118,8 @@ export function findTrouble(cluster: Cluster, isSnapshot: boolean): Trouble | un
     const title = `etcd ${isSnapshot ? 'had' : 'has'} raised its corruption alarm`;
     const nextStep =
       "Copy every member's data directory, then replace the corrupt member. Disarm the alarm last.";
-    return { ...alarm, title, figures: [], nextStep, lacksRoom: false };
+    const figures = findRaisers('CORRUPT', cluster).map((member) => `raised by ${member}`);
+    return { ...alarm, title, figures, nextStep, lacksRoom: false };
   }
 
   // A snapshot shows only the past, so it cannot say whether etcd has room now.
@@ -141,9 +145,24 @@ export function findTrouble(cluster: Cluster, isSnapshot: boolean): Trouble | un
   };
 }
 
-const alarmNames = ({ alarms }: Cluster): string[] => [
+export const alarmNames = ({ alarms }: Cluster): string[] => [
   ...new Set(alarms.map(({ alarm }) => alarm)),
 ];
+
+/** Names the members that raised an alarm, such as `member 8e9e (10.0.0.5:2379)`. Empty if they are unknown. */
+function findRaisers(name: string, { alarms, members }: Cluster): string[] {
+  const raisers = alarms
+    .filter(({ alarm, memberId }) => alarm === name && memberId !== '')
+    .map(({ memberId }) => {
+      const endpoint = members.find(({ id }) => id === memberId)?.endpoint;
+      return endpoint === undefined ? memberId : `${memberId} (${endpoint})`;
+    });
+  if (raisers.length === 0) return [];
+  return [`${raisers.length === 1 ? 'member' : 'members'} ${raisers.join(', ')}`];
+}
+
+export const alarmText = (name: string, cluster: Cluster): string =>
+  [`alarm ${name}`, ...findRaisers(name, cluster)].join(' on ');
 
 /** The health check for the size of the database file. `fullness` is undefined if the limit is unknown. */
 export function checkFile(
@@ -159,7 +178,7 @@ export function checkFile(
 export function checkCluster(cluster: Cluster): HealthCheck[] {
   const checks = alarmNames(cluster).map((name): HealthCheck => ({
     status: 'trouble',
-    text: `alarm ${name}`,
+    text: alarmText(name, cluster),
   }));
   const [fullest, room] = [findFullest(cluster), judgeRoom(cluster)];
   const fullness = room === 'unknown' ? undefined : fullestText(cluster);

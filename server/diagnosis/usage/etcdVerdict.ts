@@ -87,9 +87,13 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   ];
   if (usage.isDamaged) blindSpots.push(DAMAGED);
   const outsideBytes = sum(groups.map(({ isOutside, live }) => (isOutside ? live.bytes : 0)));
-  const remedies = isSmall
+
+  const steps = isSmall
     ? adviseSmall(causes, described, usage)
     : adviseRepairs(causes, described, usage);
+
+  // The commands could reach another cluster than the one that was measured.
+  const remedies = usage.split ? [] : steps;
   const isPart = usage.isNarrowed || usage.cut !== undefined;
 
   // A part of the keys cannot be checked against the space in use.

@@ -108,6 +108,13 @@ function defragmentStep(members: readonly ClusterMember[], first: string): Advic
     };
   }
 
+  if (members.some(({ isUnlisted }) => isUnlisted)) {
+    return {
+      text: `Defragment each member in turn. Through the proxy, this command reaches only one, so give it each member's own address. A member answers no requests meanwhile. ${BEFORE_DEFRAGMENTING}`,
+      commands: [`${first}${slowEtcdctl()} defrag`],
+    };
+  }
+
   // An endpoint that reached only some of the members may be a load balancer.
   const isAdvertised = members.some(isUnread);
   const targets = members

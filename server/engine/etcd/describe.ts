@@ -19,11 +19,12 @@ export type EtcdErrorParts = readonly [problem: string, advice?: string];
 
 type DescribeError = (error: EtcdError) => EtcdErrorParts;
 
-export const CHECK_TUNNEL = 'if it is a tunnel or proxy, check that etcd is running behind it';
+const CHECK_TUNNEL = 'if it is a tunnel or proxy, check that etcd is running behind it';
+export const CHECK_BEHIND = 'check that etcd is running, and any tunnel or proxy that leads to it';
 
 const UNREACHABLE_ADVICE: Partial<Record<ConnectionFault, string>> = {
   closedOnPlainText: `if the port expects TLS, write https:// before the endpoint; ${CHECK_TUNNEL}`,
-  closedAtOnce: 'check that etcd is running, and any tunnel or proxy that leads to it',
+  closedAtOnce: CHECK_BEHIND,
 };
 
 const DESCRIPTIONS: Readonly<Record<EtcdErrorCode, DescribeError>> = {
@@ -79,7 +80,7 @@ const DESCRIPTIONS: Readonly<Record<EtcdErrorCode, DescribeError>> = {
   tls: ({ endpoint, message, fault }) => [
     `The TLS connection to ${endpoint} failed (${clean(message.replace(NODE_ADVICE, ''))})`,
     fault === 'closedInHandshake'
-      ? `check that the port uses TLS; ${CHECK_TUNNEL}`
+      ? CHECK_BEHIND
       : 'check the certificates, the server name, and that the port uses TLS',
   ],
   authentication: ({ endpoint }) => [`etcd at ${endpoint} refused this user name and password`],

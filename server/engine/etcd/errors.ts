@@ -38,9 +38,9 @@ export type TlsFault =
   /** The two sides share no algorithm or, with TLS 1.2, the client certificate is missing. */
   | 'handshakeRefused'
   | 'unsupportedServer'
-  /** The port answered the handshake with something else. */
+  /** The port answered the handshake with something else, or speaks HTTP/2 without TLS. */
   | 'plainPort'
-  /** A port without TLS closes like this, and so does a tunnel with nothing behind it. */
+  /** A balancer or a tunnel with nothing behind it closes like this. So does a plain etcd, which `Session` then finds out. */
   | 'closedInHandshake';
 
 /** Why a connection failed, as far as the texts of gRPC and the TLS library show it. */

@@ -195,6 +195,7 @@ export interface Member {
   readonly id: bigint;
   readonly name: string;
   readonly clientUrls: readonly string[];
+  readonly isLearner?: boolean;
 }
 
 /** Who sent a reply. The IDs are 0 if the server names none. */

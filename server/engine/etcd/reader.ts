@@ -206,10 +206,11 @@ export class Reader implements EtcdReader {
     const plan: CallPlan = { method: 'memberList', lane: 'calls', options };
     const request = memberListRequest.encode({ linearizable });
     const { message } = await this.#unary(plan, request, memberListResponse);
-    return message.members.map(({ ID, name, clientURLs }) => ({
+    return message.members.map(({ ID, name, clientURLs, isLearner }) => ({
       id: ID,
       name,
       clientUrls: clientURLs,
+      ...(isLearner && { isLearner }),
     }));
   }
 

@@ -21,6 +21,7 @@ import type { CallOptions, ConnectionObserver } from './interfaces';
 import { explainTimeout, findNoLeader } from './leader';
 import { decodeReply } from './replies';
 import { authenticateRequest, authenticateResponse, memberListRequest } from './rpc/codecs';
+import { addressOf, MAX_HANDSHAKE_REPEATS, speaksPlainHttp2 } from './transport';
 import { unaryCall } from './unaryCall';
 
 /** The connections to one endpoint; streams have their own, since a stalled one fills its window. */
@@ -262,7 +263,7 @@ export class Session {
 
     const attempt = this.#attempt(running, endpoint, token);
     const call = (): Promise<T> =>
-      work(attempt).catch(async (error: unknown) => {
+      repeatHandshakes(attempt, work).catch(async (error: unknown) => {
         throw await explainTimeout(error, attempt);
       });
 
@@ -443,6 +444,42 @@ async function retryAfterElection<T>(read: () => Promise<T>): Promise<T> {
       if (!isElection || retries === MAX_ELECTION_RETRIES) throw error;
     }
   }
+}
+
+/** Repeats a call whose TLS connection was closed while it opened, as etcdctl does. etcd has not seen such a call. */
+async function repeatHandshakes<T>(attempt: Attempt, work: Work<T>): Promise<T> {
+  const { lane, clock, connectTimeoutMs, timeoutMs, silence } = attempt;
+  const startedAt = clock.monotonic();
+  let spentMs = 0;
+  for (let repeats = 0; ; repeats++) {
+    try {
+      return await work(silence ? attempt : { ...attempt, timeoutMs: timeoutMs - spentMs });
+    } catch (error) {
+      if (!lane.usesTls || !wasClosedEarly(error)) throw error;
+
+      spentMs = clock.monotonic() - startedAt;
+      const isLate = spentMs >= Math.min(connectTimeoutMs, silence ? Infinity : timeoutMs);
+      if (repeats === MAX_HANDSHAKE_REPEATS || isLate) throw await explainClosing(error, attempt);
+      if (isStopped(attempt)) throw cancelledError(attempt);
+    }
+  }
+}
+
+const wasClosedEarly = (error: unknown): error is EtcdError =>
+  isEtcdError(error) && (error.fault === 'closedInHandshake' || error.fault === 'closedAtOnce');
+
+/** Finds out whether the handshakes failed because the port has no TLS. */
+async function explainClosing(error: EtcdError, attempt: Attempt): Promise<EtcdError> {
+  if (error.fault !== 'closedInHandshake') return error;
+
+  const { lane, connectTimeoutMs, signal, closed } = attempt;
+  const stopped = AbortSignal.any([signal ?? closed, closed]);
+  const isPlain = await speaksPlainHttp2(
+    addressOf({ name: lane.endpoint }),
+    connectTimeoutMs,
+    stopped,
+  );
+  return isPlain ? error.with({ fault: 'plainPort' }) : error;
 }
 
 /** Whether to try another endpoint: this one was not reached, or cannot serve for now. */

@@ -30,7 +30,7 @@ export interface Where {
 
 export function translateFailure(failure: EtcdCallFailure, where: Where): EtcdError {
   const code = codeOf(failure);
-  const fault = faultOf(code, tidyDetails(failure.details), where);
+  const fault = faultOf(code, failure.details, where);
   return new EtcdError({
     code: fault === 'closedAtOnce' ? 'unavailable' : code,
     message: messageOf(failure),
@@ -46,7 +46,10 @@ export function translateFailure(failure: EtcdCallFailure, where: Where): EtcdEr
 /** All that grpc-js says when the peer closes a connection before HTTP/2 begins. */
 const CLOSED_EARLY = 'Failed to connect';
 
-function faultOf(code: EtcdErrorCode, text: string, where: Where): ConnectionFault | undefined {
+const RESET_EARLY = /^No connection established\. .*\b(?:ECONNRESET|EPIPE)\b/;
+
+function faultOf(code: EtcdErrorCode, details: string, where: Where): ConnectionFault | undefined {
+  const text = tidyDetails(details);
   const { usesTls = false, hasAnswered = false } = where;
   if (code === 'tls') {
     const fault = tlsFault(text);
@@ -57,6 +60,7 @@ function faultOf(code: EtcdErrorCode, text: string, where: Where): ConnectionFau
 
   if (code !== 'unavailable') return undefined;
   if (text === CLOSED_EARLY) return usesTls || hasAnswered ? 'closedAtOnce' : 'closedOnPlainText';
+  if (usesTls && RESET_EARLY.test(details)) return 'closedAtOnce';
   return /ECONNREFUSED|resolution failed/.test(text) ? 'noListener' : undefined;
 }
 

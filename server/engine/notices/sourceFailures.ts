@@ -13,7 +13,7 @@ import { nearest } from '#common/input/nearest';
 import { bytesText } from '#common/text/numbers';
 import { upperFirst } from '#common/text/sentences';
 import type { ConnectionConfigError } from '#engine/etcd/configError';
-import { CHECK_TUNNEL, etcdErrorParts } from '#engine/etcd/describe';
+import { etcdErrorParts } from '#engine/etcd/describe';
 import {
   isEtcdError,
   isNoLeader,
@@ -78,10 +78,9 @@ function etcdRemedy(error: EtcdError, remedies: Remedies): string | undefined {
   switch (fault) {
     case 'noListener':
       return remedies.checkEndpoint?.(endpoint);
-    case 'closedInHandshake':
-      return `${remedies.tls.plainPort}; ${CHECK_TUNNEL}`;
     case 'unsupportedServer':
       return CHECK_SERVER_KEY;
+    case 'closedInHandshake':
     case 'closedOnPlainText':
     case 'closedAtOnce':
     case undefined:

@@ -1,5 +1,7 @@
 /** Finds out which members a cluster has, and which of them we read. It contacts no other member. */
-import type { ClusterMember } from '#protocol/reports/etcdUsage';
+import { groupBy } from '#common/collections/groupBy';
+import { findSplit } from '#protocol/connections/members';
+import type { ClusterMember, EndpointCluster } from '#protocol/reports/etcdUsage';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, Member, MemberStatus } from '#engine/etcd/interfaces';
 
@@ -35,15 +37,72 @@ export async function listMembers(
   }
 }
 
-/** Pairs each member with the endpoint at which we read its status, if any. */
+/** Pairs each member with the endpoint at which we read its status, if any. Leaves out learners, which refuse most calls. */
 export function matchMembers(
   members: readonly Member[],
   statuses: readonly ReadMember[],
 ): ClusterMember[] {
-  return members.map(({ id, clientUrls }) => ({
+  // etcd's gRPC proxy lists proxies in place of members.
+  const answered = [...new Set(statuses.map(({ memberId }) => memberId))].filter((id) => id !== 0n);
+  const isProxy =
+    members.length > 0 && answered.length > 0 && !members.some(({ id }) => answered.includes(id));
+  const known = isProxy
+    ? answered.map((id) => ({ id, clientUrls: [] as string[] }))
+    : members.filter(({ isLearner }) => isLearner !== true);
+  return known.map(({ id, clientUrls }) => ({
     id: id.toString(16),
     endpoint: statuses.find(({ memberId }) => memberId === id)?.endpoint,
     clientUrl: clientUrls.find((url) => !LOCAL_URL.test(url)) ?? clientUrls[0],
     isLeader: statuses.some(({ leader }) => leader === id),
+    ...(isProxy && { isUnlisted: true }),
   }));
+}
+
+/** Finds the endpoints that belong to different clusters, if any do. May ask one of them for its status again. */
+export async function compareClusters(
+  etcd: Pick<EtcdReader, 'status'>,
+  statuses: readonly MemberStatus[],
+  signal: AbortSignal,
+): Promise<EndpointCluster[] | undefined> {
+  const clustersOf = (members: readonly MemberStatus[]): EndpointCluster[] =>
+    members.map(({ endpoint, clusterId = 0n }) => ({
+      endpoint,
+      clusterId: clusterId.toString(16),
+    }));
+
+  // kine reports no real member ID or revision.
+  const members = statuses.filter(({ isKine }) => !isKine);
+  const split = findSplit(clustersOf(members));
+  if (split) return split;
+
+  // Single etcds with default flags all have the same IDs. But one member's revision never falls.
+  for (const twins of groupBy(members, ({ memberId }) => String(memberId)).values()) {
+    const [first, second] = twins;
+    if (first === undefined || second === undefined) continue;
+
+    const again = await readStatuses(etcd, [first.endpoint], signal);
+    const seen = [...twins, ...again.filter(({ memberId }) => memberId === first.memberId)];
+    if (seen.some(({ revision }, i) => revision < (seen[i - 1]?.revision ?? 0n)))
+      return clustersOf(twins);
+  }
+
+  return undefined;
+}
+
+/** Asks the endpoints for their status in turn, and leaves out those that fail. */
+export async function readStatuses(
+  etcd: Pick<EtcdReader, 'status'>,
+  endpoints: readonly string[],
+  signal: AbortSignal,
+): Promise<MemberStatus[]> {
+  const statuses: MemberStatus[] = [];
+  for (const endpoint of endpoints) {
+    try {
+      statuses.push(await etcd.status(endpoint, { signal }));
+    } catch (error) {
+      if (signal.aborted || !isEtcdError(error)) throw error;
+    }
+  }
+
+  return statuses;
 }

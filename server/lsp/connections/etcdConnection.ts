@@ -74,15 +74,16 @@ export class EtcdConnection extends OpenConnection {
   }
 
   protected health(gate: boolean): ConnectionHealth {
-    const { members, outage } = this.monitor;
+    const { members, outage, split } = this.monitor;
     const { replaced } = this.parts;
     const { probeCause } = this;
-    const coverage = this.monitor.findCoverage(this.cluster);
+    const coverage = split ? undefined : this.monitor.findCoverage(this.cluster);
     return {
       endpoints: this.etcd.reader.endpoints,
       probing: this.probes > 0 || (this.isStale && outage === undefined),
       members,
       ...(coverage && { coverage }),
+      ...(split && { split }),
       ...(outage && { unreachable: outage }),
       ...(replaced && { replaced }),
       rangeStream: gate ? this.shownRangeStream() : { answer: 'gateOff' },

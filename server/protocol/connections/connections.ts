@@ -1,6 +1,6 @@
 /** Imports and diagnoses of connections, before one is opened. */
-import type { ClusterMember } from '../reports/etcdUsage';
-import { findCoverage, type MemberCoverage } from './members';
+import type { ClusterMember, EndpointCluster } from '../reports/etcdUsage';
+import { findCoverage, findSplit, type MemberCoverage } from './members';
 import type { ConnectionSetting } from '../settings';
 import { either, oneOf, record, text, type TypeOf } from '../messages/schema';
 
@@ -42,17 +42,31 @@ export interface DiagnosedEndpoint {
   /** What to do about the first check that failed, and the field to correct. */
   readonly fix?: string;
   readonly field?: ConnectionField;
-  /** The cluster's members, if it has several. Only this endpoint's own counts as read. A learner lists only itself. */
+  /** The cluster's members, if it has several. Only this endpoint's own counts as read. */
   readonly members?: readonly ClusterMember[];
+  /** In hex. Set if the member gave its status. */
+  readonly clusterId?: string;
 }
+
+export const diagnosedSplit = (
+  found: readonly DiagnosedEndpoint[],
+): EndpointCluster[] | undefined =>
+  findSplit(found.flatMap(({ endpoint, clusterId }) => (clusterId ? { endpoint, clusterId } : [])));
 
 /** Counts the members that the endpoints of a diagnosis reached. Undefined if they reached all. */
 export function diagnosedCoverage(found: readonly DiagnosedEndpoint[]): MemberCoverage | undefined {
+  if (diagnosedSplit(found)) return undefined;
+
   const lists = found.flatMap(({ members }) => (members ? [members] : []));
   const read = lists.flat().filter(({ endpoint }) => endpoint !== undefined);
   const [longest = []] = lists.toSorted((a, b) => b.length - a.length);
-  const members = longest.map((each) => read.find(({ id }) => id === each.id) ?? each);
-  return findCoverage(members, found.length - lists.length);
+  const members = new Map([...longest, ...read].map((each) => [each.id, each]));
+  const silent = found.filter(({ clusterId }) => clusterId === undefined);
+
+  // A member that a proxy does not list may be in the list of another endpoint.
+  const isListed = longest.every(({ isUnlisted }) => isUnlisted !== true);
+  const counted = [...members.values()].map((each) => ({ ...each, isUnlisted: !isListed }));
+  return findCoverage(counted, silent.length);
 }
 
 /** The report of the diagnosis page. */

@@ -1,12 +1,13 @@
 /** What all front ends say about the members of an etcd cluster. */
 import { NO_LEADER } from '#common/text/quorum';
 import { counted } from '#common/text/numbers';
-import type { ClusterMember } from '../reports/etcdUsage';
+import type { ClusterMember, EndpointCluster } from '../reports/etcdUsage';
 
 /** A part of a cluster's members. */
 export interface MemberCoverage {
   readonly read: number;
-  readonly total: number;
+  /** Absent behind a proxy, which does not list the members. */
+  readonly total?: number;
   /** The addresses that all members advertise, with commas. Absent if they would not help. */
   readonly endpoints?: string;
 }
@@ -24,8 +25,7 @@ export function findCoverage(
 ): MemberCoverage | undefined {
   const total = members.length;
   const read = members.filter(({ endpoint }) => endpoint !== undefined).length;
-
-  // etcd's gRPC proxy lists proxies in place of members, so none of them matches a status.
+  if (members.some(({ isUnlisted }) => isUnlisted)) return { read };
   if (read === 0 || read === total) return undefined;
 
   const mayHaveGivenAll = read + silent >= total;
@@ -38,7 +38,33 @@ export function findCoverage(
 }
 
 export const coverageText = ({ read, total }: MemberCoverage): string =>
-  `${read} of ${total} members read`;
+  total === undefined
+    ? `${counted(read, 'member')} read through a proxy`
+    : `${read} of ${total} members read`;
+
+/** The endpoints with their clusters, if they belong to several. kine and some proxies have the ID 0, which says nothing. */
+export function findSplit(read: readonly EndpointCluster[]): EndpointCluster[] | undefined {
+  const known = read.filter(({ clusterId }) => clusterId !== '0');
+  return new Set(known.map(({ clusterId }) => clusterId)).size > 1 ? known : undefined;
+}
+
+export const SPLIT_NAME = 'different clusters';
+export const SPLIT_TITLE = `the endpoints belong to ${SPLIT_NAME}`;
+export const SPLIT_ADVICE = 'A read may go to any of them, so give the endpoints of only one.';
+
+/** Says which endpoints belong to which cluster. */
+export function splitEvidence(split: readonly EndpointCluster[]): string {
+  const ids = [...new Set(split.map(({ clusterId }) => clusterId))];
+  const endpointsOf = (id: string | undefined): string =>
+    split.flatMap(({ endpoint, clusterId }) => (clusterId === id ? endpoint : [])).join(', ');
+  if (ids.length === 1)
+    return `${endpointsOf(ids[0])} have the same member ID, but different revisions`;
+  return ids.map((id) => `${endpointsOf(id)} to ${id}`).join('; ');
+}
+
+/** The whole warning, in lower case. */
+export const splitText = (split: readonly EndpointCluster[]): string =>
+  `${SPLIT_TITLE}: ${splitEvidence(split)}. ${SPLIT_ADVICE}`;
 
 interface VersionedMember {
   readonly endpoint: string;

@@ -204,6 +204,15 @@ export interface ClusterMember {
   /** The URL that the member advertises; untrusted. Undefined until it has started, or if it lacks our TLS. */
   readonly clientUrl: string | undefined;
   readonly isLeader: boolean;
+  /** It answered, but the member list lacks it, as that of etcd's gRPC proxy does. The other members are unknown. */
+  readonly isUnlisted?: boolean;
+}
+
+/** The cluster that answered at an endpoint. */
+export interface EndpointCluster {
+  readonly endpoint: string;
+  /** In hex, as etcdctl prints it. */
+  readonly clusterId: string;
 }
 
 /** An error in a member's status, other than an alarm. */
@@ -220,8 +229,10 @@ export interface Cluster {
   /** A member did not answer when it was asked for its alarms. */
   readonly lacksAlarms?: boolean;
   readonly databases: readonly DatabaseUsage[];
-  /** Empty if unknown, as for a snapshot. */
+  /** Without learners. Empty if unknown, as for a snapshot. */
   readonly members: readonly ClusterMember[];
+  /** Set if the endpoints belong to different clusters. */
+  readonly split?: readonly EndpointCluster[] | undefined;
   readonly isKine: boolean;
 }
 

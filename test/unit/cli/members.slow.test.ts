@@ -24,10 +24,14 @@ const advertising =
     })),
   });
 
-async function serve(memberList: NonNullable<Handlers['memberList']>, errors: string[] = []) {
+async function serve(
+  memberList: NonNullable<Handlers['memberList']>,
+  errors: string[] = [],
+  ids = {},
+) {
   const etcd = await startFakeEtcd({
     status: () => ({
-      header,
+      header: { ...header, ...ids },
       version: '3.6.4',
       leader: 1n,
       dbSize: 1000n,
@@ -64,13 +68,72 @@ it('prints the addresses of the other members, and contacts none', async () => {
 it.each([
   ['is refused', () => Promise.reject(etcdRefusals.denied)],
   ['has one member', advertising(['http://a.invalid:2379'])],
-  [
-    'lists proxies',
-    () => ({ members: advertising([], [])().members.map((each) => ({ ...each, ID: 0n })) }),
-  ],
 ])('says nothing about members if their list %s', async (_title, memberList) => {
   const { run } = await serve(memberList);
   expect(await run('probe')).not.toContain('members');
+});
+
+const proxies = () => ({
+  members: advertising(['http://proxy.invalid:2379'])().members.map((one) => ({ ...one, ID: 0n })),
+});
+
+it('says that one member was read if the list has only a proxy', async () => {
+  const { run } = await serve(proxies, ['memberID:1 alarm:NOSPACE']);
+  for (const command of ['probe', 'usage', 'overview', 'doctor']) {
+    const text = await run(command);
+    expect(text).toContain('1 member read through a proxy');
+    expect(text).not.toContain('proxy.invalid');
+  }
+  expect(await run('usage')).toContain('Through the proxy, this command reaches only one');
+});
+
+it('leaves a learner out of the count and of the advised endpoints', async () => {
+  const listed = advertising(...['a', 'b', 'c'].map((name) => [`http://${name}.invalid:2379`]));
+  const { run } = await serve(() => ({
+    members: listed().members.map((each) => ({ ...each, isLearner: each.ID === 3n })),
+  }));
+  for (const command of ['probe', 'usage', 'doctor']) {
+    const text = await run(command);
+    expect(text).toContain('1 of 2 members read');
+    expect(text).not.toContain('c.invalid');
+  }
+});
+
+it.each([
+  [{ clusterId: 7n, memberId: 2n }, true],
+  [{ revision: 3n }, true],
+  [{ memberId: 2n, revision: 3n }, false],
+  [{ clusterId: 0n, memberId: 2n }, false],
+  [{}, false],
+])('finds out whether a second endpoint is of another cluster (%#)', async (ids, isSplit) => {
+  const list = advertising([], [], []);
+  const [other, { run }] = [await serve(list, [], ids), await serve(list)];
+  const second = `--endpoints=${other.etcd.endpoint}`;
+  for (const words of ['probe', 'usage', 'usage -o csv', 'overview', 'resources --storage --yes']) {
+    const text = await run(...words.split(' '), second);
+    expect(text.includes('belong to different clusters'), words).toBe(isSplit);
+    expect(text.includes('of 3 members') && isSplit, words).toBe(false);
+  }
+});
+
+it('names different clusters first, and prints no command that could reach the wrong one', async () => {
+  const full = ['memberID:1 alarm:NOSPACE'];
+  const other = await serve(advertising([]), [], { clusterId: 0xbeefn, memberId: 2n });
+  const { run } = await serve(advertising([]), full);
+  const second = `--endpoints=${other.etcd.endpoint}`;
+  expect(await run('doctor', second)).toMatch(/^The endpoints belong to different .* to beef; /);
+  const usage = await run('usage', second);
+  expect(usage).toMatch(/^✕ the endpoints belong to different clusters/);
+  expect(usage).not.toContain('etcdctl');
+  expect(await run('overview', '--anonymize', second)).not.toMatch(/beef|127\.0\.0\.1/);
+});
+
+it('names the member that raised an alarm', async () => {
+  const { etcd, run } = await serve(advertising([], []), ['memberID:1 alarm:CORRUPT']);
+  for (const words of ['usage', 'usage -o csv', 'usage -o json', 'overview'])
+    expect(await run(...words.split(' '))).toContain(
+      `alarm CORRUPT on member 1 (${etcd.endpoint})`,
+    );
 });
 
 it.each(['probe', 'doctor'])('%s goes on if the member list never arrives', async (command) => {
@@ -100,16 +163,18 @@ it('does not take a missing member list for a sign that etcd hangs', async () =>
   expect(waiting).toHaveBeenCalledOnce();
 });
 
-it('doctor counts a learner as read, although it refuses the member list', async () => {
+it('doctor counts a learner neither as read nor as silent', async () => {
   const refusal = new Refusal(status.UNAVAILABLE, 'etcdserver: rpc not supported for learner');
   const learner = await startFakeEtcd({
-    status: () => ({ header: { ...header, memberId: 2n }, version: '3.6.4', isLearner: true }),
+    status: () => ({ header: { ...header, memberId: 3n }, version: '3.6.4', isLearner: true }),
     range: () => Promise.reject(refusal),
     memberList: () => Promise.reject(refusal),
   });
   onTestFinished(() => learner.stop());
-  const { run } = await serve(advertising([], [], []));
-  expect(await run('doctor', `--endpoints=${learner.endpoint}`)).toContain('2 of 3 members read');
+  const { run } = await serve(advertising(['http://a.invalid:2379'], ['http://b.invalid:2379']));
+  const text = await run('doctor', `--endpoints=${learner.endpoint}`);
+  expect(text).toContain('1 of 2 members read');
+  expect(text).toContain('to read all 2 members');
 });
 
 it.each([

@@ -1,5 +1,7 @@
 /** The advice for TLS failures, checked against real failed connections. */
 import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { connect as connectTcp, createServer, type AddressInfo } from 'node:net';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { connectionPlan } from '#cli/args/connection';
@@ -28,7 +30,7 @@ describe('a TLS failure', () => {
   const read = (path: string) => readFileSync(path);
 
   async function serving(credentials?: ServerCredentials): Promise<string> {
-    const server = await startFakeEtcd({ range: () => ({}) }, credentials);
+    const server = await startFakeEtcd({ range: () => ({}), status: () => ({}) }, credentials);
     closers.push(() => {
       server.stop();
     });
@@ -75,6 +77,38 @@ describe('a TLS failure', () => {
       'write http:// instead',
     );
   });
+
+  /** A balancer that passes on only each `nth` connection, and ends the others after their first bytes. */
+  async function balancing(nth: number, end: 'destroy' | 'resetAndDestroy'): Promise<string> {
+    const port = Number((await secure(false)).split(':')[1]);
+    let count = 0;
+    const server = createServer((client) => {
+      client.on('error', () => undefined);
+      closers.push(() => client.destroy());
+      if (++count % nth !== 0) client.once('data', () => client[end]());
+      else client.pipe(connectTcp(port, '127.0.0.1').on('error', () => undefined)).pipe(client);
+    });
+    closers.push(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
+  it.each(['destroy', 'resetAndDestroy'] as const)(
+    'is repeated if a balancer ends the handshake with %s',
+    async (end) => {
+      const flags = [`--cacert=${files.ca}`, '--dial-timeout=30s'];
+      const some = `--endpoints=${await balancing(3, end)}`;
+      expect((await runCommand(['probe', some, ...flags])).code).toBe(0);
+      expect((await runCommand(['doctor', some, ...flags])).stdout).toMatch(/ok +gRPC/);
+
+      const none = `--endpoints=${await balancing(Infinity, end)}`;
+      for (const command of ['probe', 'doctor']) {
+        const { stdout, stderr } = await runCommand([command, none, ...flags]);
+        expect(stdout + stderr).toContain('etcd is running, and any tunnel or proxy');
+        expect(stdout + stderr).not.toContain('http://');
+      }
+    },
+  );
 
   it('takes the passphrase of the key and the name of the server from variables', async () => {
     const flags = {

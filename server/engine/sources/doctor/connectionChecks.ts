@@ -4,6 +4,7 @@ import { TLSSocket } from 'node:tls';
 import { cellText } from '#common/text/escape';
 import { asSentence } from '#common/text/sentences';
 import { ConnectionConfigError } from '#engine/etcd/configError';
+import { CHECK_BEHIND } from '#engine/etcd/describe';
 import type { Endpoint } from '#engine/etcd/endpoints';
 import { secureContext } from '#engine/etcd/secureContext';
 import { CHECK_SERVER_KEY, tlsFault, tlsReason } from '#engine/etcd/tlsErrors';
@@ -14,12 +15,14 @@ import {
   addressesOf,
   addressOf,
   isAddress,
+  MAX_HANDSHAKE_REPEATS,
   openHttp2,
   openTcp,
   openTls,
   secured,
+  speaksPlainHttp2,
   type Address,
-} from './transport';
+} from '#engine/etcd/transport';
 
 const NOT_CHECKED: DoctorFinding = { text: 'not checked', skipped: true };
 
@@ -108,7 +111,7 @@ export class ConnectionChecks {
     return { text: 'connected' };
   }
 
-  private async findTls(): Promise<DoctorFinding> {
+  private async findTls(repeats = 0): Promise<DoctorFinding> {
     const { tls } = this.subject;
     if (tls === undefined) return { text: 'not used', skipped: true };
 
@@ -119,8 +122,21 @@ export class ConnectionChecks {
       return serverCertificate(socket, serverName ?? this.address.host, this.subject, this.now);
     } catch (error) {
       if (error instanceof ConnectionConfigError) return this.unusableFile(error);
-      return this.tlsFailure(error);
+      if (networkFailure(error) !== CLOSED) return this.tlsFailure(error);
+      if (repeats === MAX_HANDSHAKE_REPEATS) return this.explainClosing();
+
+      await this.findTcp();
+      return this.findTls(repeats + 1);
     }
+  }
+
+  private async explainClosing(): Promise<DoctorFinding> {
+    const { address, subject, signal } = this;
+    const isPlain = await speaksPlainHttp2(address, subject.timeoutMs, signal);
+    signal.throwIfAborted();
+    return isPlain
+      ? plainPort(subject.words)
+      : { text: CLOSED.text, fix: asSentence(CHECK_BEHIND) };
   }
 
   private unusableFile({ message, part }: ConnectionConfigError): DoctorFinding {

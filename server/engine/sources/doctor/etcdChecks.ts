@@ -22,6 +22,8 @@ export interface EtcdFindings {
   readonly findings: ReadonlyMap<CheckName, DoctorFinding>;
   /** Only the member at this endpoint counts as read. Empty if unknown, or if it is the only one. */
   readonly members: readonly ClusterMember[];
+  /** In hex; undefined without a status. */
+  readonly clusterId?: string;
 }
 
 const QUORUM_FIX = `The cluster has lost its quorum, or this member is cut off: ${CHECK_QUORUM}.`;
@@ -72,7 +74,9 @@ export async function checkEtcd(
     if (alarms !== undefined) findings.set('Alarms', alarms);
     findings.set('RangeStream', await rangeStream(allowed, subject, signal));
     if (known instanceof Error) return { findings, members: [] };
-    return { findings, members: await findMembers(allowed, known, signal) };
+
+    const clusterId = (known.clusterId ?? 0n).toString(16);
+    return { findings, members: await findMembers(allowed, known, signal), clusterId };
   } finally {
     for (const reader of readers) reader.close();
   }
@@ -83,12 +87,8 @@ async function findMembers(
   status: MemberStatus,
   signal: AbortSignal,
 ): Promise<ClusterMember[]> {
-  // A learner refuses the member list, but must count as read in the list of another endpoint.
-  if (status.isLearner)
-    return matchMembers([{ id: status.memberId, name: '', clientUrls: [] }], [status]);
-
-  const members = await listMembers(etcd, signal, MEMBER_NOTE_MS);
-  return members.length > 1 ? matchMembers(members, [status]) : [];
+  const members = matchMembers(await listMembers(etcd, signal, MEMBER_NOTE_MS), [status]);
+  return members.length > 1 || members[0]?.isUnlisted ? members : [];
 }
 
 /** Awaits a read, and returns its error instead of throwing it, unless the signal has aborted. */

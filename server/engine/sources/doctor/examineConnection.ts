@@ -1,7 +1,6 @@
 /** Finds out why an etcd cannot be read, or shows that it can. */
 import { parseEndpoints, type Endpoint } from '#engine/etcd/endpoints';
 import type { DiagnosedEndpoint } from '#protocol/connections/connections';
-import type { ClusterMember } from '#protocol/reports/etcdUsage';
 import { checkApiServer } from './apiServerCheck';
 import { ConnectionChecks } from './connectionChecks';
 import { checkEtcd } from './etcdChecks';
@@ -39,12 +38,9 @@ async function diagnoseOne(
   const findings = new Map(await new ConnectionChecks(endpoint, subject, signal, now).run());
   const fault = [...findings.values()].find(({ fix }) => fix !== undefined);
 
-  let members: readonly ClusterMember[] = [];
-  if (fault === undefined) {
-    const found = await checkEtcd(endpoint.name, subject, signal);
-    for (const [name, finding] of found.findings) findings.set(name, finding);
-    members = found.members;
-  }
+  const found = fault === undefined ? await checkEtcd(endpoint.name, subject, signal) : undefined;
+  for (const [name, finding] of found?.findings ?? []) findings.set(name, finding);
+  const { members = [], clusterId } = found ?? {};
 
   // Any fault but that of our own certificate would stop the API server's too.
   if (fault === undefined || fault.field === 'clientCertificate') {
@@ -61,6 +57,7 @@ async function diagnoseOne(
       (name) => checkOf(name, findings.get(name)),
     ),
     ...(members.length > 0 && { members }),
+    ...(clusterId !== undefined && { clusterId }),
     ...(failed?.fix !== undefined && { fix: failed.fix, field: failed.field ?? 'endpoints' }),
   };
 }

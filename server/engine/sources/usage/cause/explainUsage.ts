@@ -2,8 +2,8 @@
 import { prefixEnd, utf8 } from '#common/cluster/bytes';
 import { qualifiedName } from '#common/cluster/groupResource';
 import { isEtcdError } from '#engine/etcd/errors';
-import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
-import { listMembers, matchMembers } from '../../clusterMembers';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { compareClusters, listMembers, matchMembers, readStatuses } from '../../clusterMembers';
 import { BUILT_IN, normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
 import type { ListConnection } from '#engine/lists/prepare';
 import type { StorageRead } from '#engine/lists/targets/definitions';
@@ -157,23 +157,19 @@ async function readCluster(
   databases: readonly DatabaseUsage[],
   signal: AbortSignal,
 ): Promise<Cluster> {
-  const skip = (error: unknown): never[] => {
-    if (signal.aborted || !isEtcdError(error)) throw error;
-    return [];
-  };
+  const endpoints = databases.map(({ endpoint }) => endpoint);
+  const statuses = await readStatuses(etcd, endpoints, signal);
+  const split = await compareClusters(etcd, statuses, signal);
 
-  const statuses: MemberStatus[] = [];
-  for (const { endpoint } of databases) {
-    statuses.push(...(await etcd.status(endpoint, { signal }).then((one) => [one], skip)));
-  }
-
-  const members = await listMembers(etcd, signal);
+  // The list of one cluster says nothing about the others.
+  const members = split ? [] : await listMembers(etcd, signal);
   return {
     memberErrors: statuses.flatMap(parseMemberErrors),
     alarms: parseAlarms(statuses.flatMap(({ errors }) => errors)),
     lacksAlarms: statuses.length < databases.length,
     databases,
     members: matchMembers(members, statuses),
+    split,
     isKine: etcd.isKine === true,
   };
 }

@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { createSecureServer } from 'node:http2';
 import { createServer } from 'node:https';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, describe, expect, it } from 'vitest';
+import timers from 'node:timers/promises';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
 import {
   kubeconfigText,
@@ -140,6 +142,28 @@ describe('a reset connection', () => {
 
     await expect(get()).rejects.toMatchObject({ kind: 'unreachable' });
     expect(requests).toHaveLength(11);
+  });
+
+  it('is replaced after a second only while the server seems to be up', async () => {
+    const pause = vi.spyOn(timers, 'setTimeout').mockResolvedValue(undefined);
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      pause.mockRestore();
+      syncBuiltinESMExports();
+    });
+    const { get } = await serve(({ socket, url }, response) =>
+      url === '/up' ? response.end('ok') : socket.destroy(),
+    );
+    const pausesOfFailure = async () => {
+      pause.mockClear();
+      await expect(get()).rejects.toMatchObject({ kind: 'unreachable' });
+      return pause.mock.calls.map(([ms]) => ms);
+    };
+
+    expect(await pausesOfFailure()).toEqual(Array(10).fill(100));
+    await get('/up');
+    expect(await pausesOfFailure()).toEqual(Array(10).fill(1000));
+    expect(await pausesOfFailure()).toEqual(Array(10).fill(100));
   });
 
   it.each([{ noRetries: true }, { connection: 0 }])('fails a request with %j', async (options) => {

@@ -5,8 +5,12 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type SecureContext, type TLSSocket } from 'node:tls';
 import { untilAborted } from '#common/files/smallFile';
-import type { Endpoint } from '#engine/etcd/endpoints';
-import { handshakeName } from '#engine/etcd/handshakeName';
+import { after } from '#common/time/clock';
+import type { Endpoint } from './endpoints';
+import { handshakeName } from './handshakeName';
+
+/** A balancer resets a handshake if it has chosen a stopped member, and may choose another next time. */
+export const MAX_HANDSHAKE_REPEATS = 5;
 
 export interface Address {
   readonly host: string;
@@ -14,7 +18,7 @@ export interface Address {
   readonly path?: string;
 }
 
-export function addressOf({ name }: Endpoint): Address {
+export function addressOf({ name }: Pick<Endpoint, 'name'>): Address {
   const [, path] = /^unix:\/\/(.*)$/s.exec(name) ?? [];
   if (path !== undefined) return { host: 'localhost', port: 0, path };
 
@@ -70,6 +74,31 @@ export async function openHttp2(socket: Socket, signal: AbortSignal): Promise<vo
   } finally {
     failed.catch(() => undefined);
     session.destroy();
+  }
+}
+
+/**
+ * Whether the port speaks HTTP/2 without TLS. An etcd without TLS ends a handshake just as a balancer
+ * without members does, and only this tells them apart. It sends no request and no credentials.
+ */
+export async function speaksPlainHttp2(
+  address: Address,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const late = new AbortController();
+  const stopTimer = after(timeoutMs, () => late.abort());
+  const limited = AbortSignal.any([signal, late.signal]);
+  let socket: Socket | undefined;
+  try {
+    socket = await openTcp(address, limited);
+    await openHttp2(socket, limited);
+    return true;
+  } catch {
+    return false;
+  } finally {
+    stopTimer();
+    socket?.destroy();
   }
 }
 
