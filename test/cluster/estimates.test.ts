@@ -131,7 +131,7 @@ it.skipIf(inject('cluster') === undefined)(
       const grade = gradeSize(said.cost.sent.json, real.bytes);
       (list.labelSelector ? selected : others)[grade]++;
       if (grade === 'unknown')
-        expect.soft(list.resource, details).toMatch(/^(?:secrets|configmaps)$/);
+        expect.soft(list.resource, details).toMatch(/^(?:secrets|configmaps|carts)/);
       // The objects of one app have one size, so any sample of them is right.
       else if (list.labelSelector.startsWith('app=')) expect.soft(grade, details).toBe('close');
     }

@@ -225,5 +225,8 @@ function indexedField({ list }: Base): string | undefined {
  */
 function scansAllNamespaces({ list, facts }: Base): boolean {
   const { narrowed, resource } = list;
-  return narrowed.recursive && !isAtLeast(facts.version, '1.31') && resource.name !== 'pods';
+  if (!narrowed.recursive || isAtLeast(facts.version, '1.31')) return false;
+
+  const isBefore130 = facts.actualVersion !== undefined;
+  return isBefore130 || resource.name !== 'pods';
 }

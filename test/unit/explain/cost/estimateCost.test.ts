@@ -284,3 +284,12 @@ describe('bytes', () => {
     });
   });
 });
+
+it.each([
+  ['1.29', 2000],
+  ['1.30', 20],
+])('on %s, scans %i Pods in the cache for a namespace of 20', (version, scanned) => {
+  const request = asked('namespaces/a/pods?resourceVersion=0');
+  const cost = estimateCost(request, server(version), { keys: 20, resourceKeys: 2000 });
+  expect(cost.scanned?.likely).toBe(scanned);
+});
