@@ -137,7 +137,7 @@ describe('a diagnosis without TLS', () => {
     const endpoint = await listening(server);
     expect(failure(await diagnosed(endpoint))).toMatch(/^HTTP\/2: .*closed the connection/);
     const secure = failure(await diagnosed(`https://${endpoint}`));
-    expect(secure).toMatch(/^TLS: the server closed the connection\. Check the port/);
+    expect(secure).toMatch(/^TLS: the server closed the connection\. Check that etcd is running/);
   });
 
   it('reports an empty storage root, and suggests the one with keys', async () => {
@@ -276,7 +276,7 @@ describe('a diagnosis with TLS', () => {
       socket.end();
     });
     const closed = failure(await diagnosed(await listening(closing), { tls }));
-    expect(closed).toMatch(/^HTTP\/2: the server closed the connection\. Check the port/);
+    expect(closed).toMatch(/^HTTP\/2: the server closed the connection\. Check that etcd is running/);
   });
 
   it('reports a missing client certificate with TLS 1.2', async () => {
