@@ -435,3 +435,23 @@ spec: {scaleTargetRef: {kind: Deployment, name: oven}}
     expect(await codes(withOverlay(empty, 'commonLabels: {app: shop}'))).toEqual([]);
   });
 });
+
+it('marks the label of each overlay that builds one base, and names the build above them', async () => {
+  const workload = (name: string, labels: string): string =>
+    OVEN.replace('name: oven', `name: ${name}`).replaceAll(/app: bakery(?:, room: back)?/g, labels);
+  const overlay = (app: string): string =>
+    `namePrefix: ${app}-\nresources: [../../tray]\nlabels: [{includeSelectors: true, pairs: {app: ${app}}}]\n`;
+  const { findings } = await lint({
+    'tray/kustomization.yaml': 'resources: [tray.yaml]',
+    'tray/tray.yaml': workload('tray', 'part: tray'),
+    'shop/kustomization.yaml': 'resources: [all.yaml, rye, oat]',
+    'shop/all.yaml': [workload('rye', 'app: rye'), workload('oat', 'app: oat')].join('---\n'),
+    'shop/rye/kustomization.yaml': overlay('rye'),
+    'shop/oat/kustomization.yaml': overlay('oat'),
+  });
+
+  const marks = findings.filter(({ code }) => code === 'overlapping-workloads');
+  expect(marks.map(({ file }) => basename(dirname(file)))).toEqual(['oat', 'rye']);
+  expect(marks[0]?.message).toMatch(/Deployment oat .* the build of \.\..kustomization\.yaml\./);
+  expect(marks[1]?.message).toContain('the selector of Deployment rye ');
+});

@@ -25,6 +25,8 @@ export interface Break extends PlacedStep, BuiltFinding {
 
 export class BuildIndex {
   private readonly search: Search;
+  /** By the position that a finding's related place has. */
+  private readonly byPosition = new Map<object, FinalObject>();
 
   /** Messages name the files of the objects as seen from `path`. */
   constructor(
@@ -32,7 +34,16 @@ export class BuildIndex {
     path: string,
   ) {
     this.search = new Search(new ObjectIndex(), path);
-    this.search.index.set(path, { objects: objects.map(({ object }) => object), editedKeys: [] });
+    const summaries = objects.map((each) => {
+      const { object } = each;
+
+      // Two overlays of one base build copies of an object, which need positions that tell them apart.
+      const isCopy = this.byPosition.has(object.position);
+      const summary = isCopy ? { ...object, position: { ...object.position } } : object;
+      this.byPosition.set(summary.position, each);
+      return summary;
+    });
+    this.search.index.set(path, { objects: summaries, editedKeys: [] });
   }
 
   /** Whether a limit has kept the searches so far from seeing every object. */
@@ -52,7 +63,7 @@ export class BuildIndex {
 
       return entry.object.selections.flatMap((selection) =>
         checkSelector(this.search, entry, selection)
-          .map((found) => ({ owner, selection, found, others: this.namedBy(found, owner) }))
+          .map((found) => ({ owner, selection, found, others: this.namedBy(found) }))
           .filter(
             ({ found, others }) =>
               !needsBuild(found) || ![owner, ...others].some((it) => it.isUnsure),
@@ -61,11 +72,8 @@ export class BuildIndex {
     });
   }
 
-  private namedBy({ related = [] }: Diagnostic, owner: FinalObject): FinalObject[] {
-    const all = [owner, ...this.objects];
-    return related.flatMap(
-      ({ start }) => all.find(({ object }) => object.position === start) ?? [],
-    );
+  private namedBy({ related = [] }: Diagnostic): FinalObject[] {
+    return related.flatMap(({ start }) => this.byPosition.get(start) ?? []);
   }
 
   breaks(): Break[] {

@@ -34,6 +34,7 @@ import {
   type FinalObject,
 } from './builtObject';
 import { checkObjects, type Verdict } from './checkObjects';
+import { buildTitle } from './kustomization';
 import { editReader } from './editReader';
 import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
 import { LOCAL_FILE, MAX_OVERLAYS, touchesKey } from './overlays';
@@ -413,7 +414,7 @@ function distinct(places: readonly RelatedPlace[]): RelatedPlace[] {
 
 function markOf({ file, step, owner, selection, found }: Break, top: string): Mark[] {
   const folder = relative(dirname(file), dirname(top));
-  const build = folder === '' ? 'this build' : `the build of ${folder}`;
+  const build = folder === '' ? 'this build' : buildTitle(folder, top);
   const entry = atSelector(owner.source, selection);
   const effect = needsBuild(found) ? 'matches other objects' : 'does not match';
   const described = describeEntry(entry, file);

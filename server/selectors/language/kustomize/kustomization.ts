@@ -1,5 +1,5 @@
 /** Reads what a kustomization says about other files. Upstream: `sigs.k8s.io/kustomize/api/types`. */
-import { resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { LineIndex } from '#common/sourceText/lines';
 import type { RelatedPlace } from '../diagnostics';
 import type { Span } from '#engine/kube/selectors/index';
@@ -42,6 +42,11 @@ export interface Kustomization {
 
 export function allEdits(overlay: Kustomization | undefined): (FieldEdit | EditFile)[] {
   return overlay ? [...overlay.edits, ...overlay.lateEdits] : [];
+}
+
+/** Names a build by its `folder`. One that ends in a dot would look like punctuation, so it gets the file's name. */
+export function buildTitle(folder: string, kustomization: string): string {
+  return `the build of ${folder.endsWith('.') ? join(folder, basename(kustomization)) : folder}`;
 }
 
 const PATCH_FIELDS = ['patches', 'patchesStrategicMerge', 'patchesJson6902'];
