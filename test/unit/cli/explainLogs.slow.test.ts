@@ -76,6 +76,15 @@ describe('a log line with only a path', () => {
     expect(stderr).toContain('this is the last of 2 requests');
   });
 
+  it.each(['to /apis/billing/v1/invoices', 'vet: /apis/looms.example.com/v1/types.go:4: failed'])(
+    'does not count %s',
+    async (line) => {
+      const { stdout, stderr } = await piped('to /api/v1/nodes', line);
+      expect(stdout).toContain('LIST nodes');
+      expect(stderr).not.toContain('the last');
+    },
+  );
+
   it.each(['sent POST /api/v1/namespaces/a/secrets', 'to /api/v1/namespaces/a/pods/b/log'])(
     'is not %s',
     async (line) => {
