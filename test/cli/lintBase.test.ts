@@ -120,12 +120,27 @@ describe('plain files', () => {
   });
 
   it.each([
-    ['app', []],
+    ['app', ['information app/a.yaml:6']],
+    ['', ['information app/a.yaml:6']],
     ['other', ['error app/a.yaml:6']],
   ])('knows what Flux recreates, if it forces the folder %s', async (path, refused) => {
     const flux = `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec: {path: ./${path}, force: true}\n`;
     const before = { 'app/a.yaml': OLD, 'flux.yaml': flux };
     expect(await lintChange(before, { 'app/a.yaml': NEW })).toMatchObject({ refused });
+  });
+
+  it('names the file that forces, and passes even if the rule is set to error', async () => {
+    const flux = (spec: string): string =>
+      `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec: {${spec}force: true}\n`;
+    const before = {
+      '.etcd-list.yaml': 'severity: {immutable-selector: error}\nfailOn: warning\n',
+      'a-sample.yaml': flux(''),
+      'sync.yaml': flux('path: ./app, '),
+      'app/a.yaml': OLD,
+    };
+    const { code, message } = await lintChange(before, { 'app/a.yaml': NEW });
+    expect(message).toContain('Flux may then recreate the workload, since sync.yaml has force');
+    expect(code).toBe(0);
   });
 
   it('is quiet for a label that moves to an Application of Argo CD', async () => {
@@ -288,7 +303,7 @@ it('names a chart, a link and a submodule as not compared, in one line and in SA
   symlinkSync('a.txt', join(repository.root, 'README.md'));
   symlinkSync('loop', join(repository.root, 'loop'));
 
-  const { gaps, stdout, stderr } = await repository.commit().lint();
+  const { gaps, stdout, stderr } = await repository.commit().lint({ flags: ['--verbose'] });
   const args = ['lint', '--base=HEAD', '-osarif', repository.root];
   const sarif = await runCommand(args, { env: GIT_ENV });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { COPY_LIMITS, isWritable } from '#cli/lint/base/revisionCopy';
-import { GIT_ENV, Repository, workload } from '#test/lint/gitRepository';
+import { GIT_ENV, Repository, workload, type Edits } from '#test/lint/gitRepository';
 import { cli } from '#test/processes/cli';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
@@ -39,7 +39,9 @@ describe('the commit', () => {
       refused: [],
     });
 
-    const result = await repository.edit({ 'app/a.yaml': NEW }).lint({ base: 'main' });
+    const result = await repository
+      .edit({ 'app/a.yaml': workload('app: stove') })
+      .lint({ base: 'main' });
     expect(result.message).toMatch(/ in \w{8} \(the merge base with main\) has app=kiln/);
   });
 
@@ -49,6 +51,31 @@ describe('the commit', () => {
     repository.commit().git(['merge', '--quiet', '--no-commit', 'main']);
     expect(await repository.lint({ base: 'main' })).toMatchObject({ code: 0, refused: [] });
     expect(await repository.lint({ base: 'HEAD' })).toMatchObject(REFUSED);
+  });
+
+  it.each([
+    ['the new selector', NEW, []],
+    ['a third selector', workload('app: stove'), REFUSED.refused],
+    ['no such workload', '', REFUSED.refused],
+  ])('is also the tag itself, if its side branch has %s', async (_, text, refused) => {
+    const repository = changed();
+    repository.git(['switch', '--quiet', '--create', 'release', 'HEAD^']);
+    repository.commit({ 'app/a.yaml': text, notes: '' }).git(['tag', 'v1']);
+    repository.git(['switch', '--quiet', 'main']);
+    expect(await repository.lint({ base: 'v1' })).toMatchObject({ refused });
+  });
+
+  it.each<[Edits, string[]]>([
+    [{}, ['--skip-git-ignored']],
+    [{ 'north/stray.txt': '' }, []],
+  ])('is read without new objects for a sparse index, with the files %j', async (more, flags) => {
+    const repository = Repository.with({ 'north/a.yaml': OLD, 'south/b.yaml': '' });
+    repository.git(['sparse-checkout', 'set', '--sparse-index', 'south']);
+    repository.edit({ 'south/a.yaml': NEW }).git(['add', '--all']);
+    const before = repository.git(['count-objects', '-v']);
+    const result = await repository.edit(more).lint({ flags });
+    expect(result).toMatchObject({ code: 0, refused: [] });
+    expect(repository.git(['count-objects', '-v'])).toBe(before);
   });
 
   it('is found in a clone of depth 2', async () => {
@@ -128,6 +155,22 @@ describe('exits with 2 and the remedy', () => {
   it('in a shallow clone', async () => {
     const clone = cloneOf(changed(), '--depth=1');
     expect(await clone.lint({ base: 'HEAD^' })).toMatchObject(stops('fetch-depth: 0'));
+  });
+
+  it.each([
+    ['origin/old', '--depth=1'],
+    ['origin/old', '--single-branch'],
+    ['v1', '--depth=1'],
+    ['HEAD^', '--depth=1'],
+  ])('that makes %s work in a clone with %s', async (base, flag) => {
+    const origin = changed();
+    origin.git(['branch', 'old', 'HEAD^']);
+    origin.git(['tag', 'v1', 'HEAD^']);
+    const clone = cloneOf(origin, flag);
+
+    const [, remedy = ''] = /"git (.*?)"/.exec((await clone.lint({ base })).stderr) ?? [];
+    clone.git(remedy.split(' '));
+    expect(await clone.lint({ base })).toMatchObject(REFUSED);
   });
 
   it('without a commit in common', async () => {

@@ -49,6 +49,17 @@ describeHelm('lint --base', (helm) => {
     expect(otherFindings).toEqual((await lintHelm(helm, [repository.root])).allFindings);
   });
 
+  it.each(['values.yaml', 'templates/_helpers.tpl'])(
+    'reports no change if the old %s is an LFS pointer',
+    async (name) => {
+      const today = { 'values.yaml': 'part: oven\n', 'templates/_helpers.tpl': FROM_VALUES };
+      const pointer = 'version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 11\n';
+      const { refused, gaps } = await lintChange({ ...today, [name]: pointer }, today);
+      expect(refused).toEqual([]);
+      expect(gaps).toContain(`filtered oven/${name}`);
+    },
+  );
+
   it('reports a new version that reaches the selector, and no other', async () => {
     const raised = { 'Chart.yaml': METADATA.replace('1.2.0', '1.3.0') };
     const versioned = { 'templates/deployment.yaml': withLabel('chart: v{{ .Chart.Version }}') };

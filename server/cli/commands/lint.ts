@@ -48,7 +48,7 @@ export async function runLint(
     lines.push(`The check fails, because the project file has failOn: ${failing.failOn}.`);
   const lint = sameSourceCommand(['lint'], context);
   if (report.cluster) lines.push(...uncheckedLines(report.cluster, lint), costText(report.cluster));
-  if (report.base) lines.push(baseLine(report.base));
+  if (report.base) lines.push(baseLine(report.base, given.verbose));
   lines.push(lintSummary(report, plan.verbose));
   for (const line of lines) context.notes.line(line);
   if (report.cluster?.error) throw failure(report.cluster.error);

@@ -2,7 +2,6 @@
 import { groupBy } from '#common/collections/groupBy';
 import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
-import { firstOf } from '#common/text/sentences';
 import type { GapReason } from '#selectors/checks/revision/model';
 import type { BaseReport } from './report';
 
@@ -15,14 +14,29 @@ const WHY_NOT_COMPARED: Readonly<Record<GapReason, string>> = {
   unknown: 'a name or selector is missing, invalid or templated',
   ambiguous: 'it is unclear which old object this was',
   ignored: 'Git ignores its values or helpers',
+  filtered: 'Git stores it as an LFS pointer or as binary data',
+  gitOps: 'it changes what Flux or Argo CD applies',
   link: 'a symbolic link',
   submodule: 'a submodule',
 };
 
-export function baseLine({ title, compared, notCompared }: BaseReport): string {
-  const line = `Compared ${counted(compared, 'workload')} with ${title}.`;
-  const gaps = [...groupBy(notCompared, ({ reason }) => reason)].map(
-    ([reason, all]) => `${firstOf(all.map(({ file }) => file))} (${WHY_NOT_COMPARED[reason]})`,
+/** Unless `namesAll`, it only counts the gaps that the change does not touch. */
+export function baseLine({ title, compared, notCompared }: BaseReport, namesAll: boolean): string {
+  const sentences = [`Compared ${counted(compared, 'workload')} with ${title}.`];
+
+  const named = notCompared.filter(({ mayHaveChanged }) => namesAll || mayHaveChanged);
+  const gaps = [...groupBy(named, ({ reason }) => reason)].map(
+    ([reason, all]) => `${all.map(({ file }) => file).join(', ')} (${WHY_NOT_COMPARED[reason]})`,
   );
-  return cellText(gaps.length === 0 ? line : `${line} Not compared: ${gaps.join('; ')}.`);
+  if (gaps.length > 0) sentences.push(`Not compared: ${gaps.join('; ')}.`);
+
+  const unchanged = new Set(
+    notCompared.filter((it) => !named.includes(it)).map(({ file }) => file),
+  );
+  if (unchanged.size > 0)
+    sentences.push(
+      `Skipped ${counted(unchanged.size, 'unchanged path')} that we cannot compare (see --verbose).`,
+    );
+
+  return cellText(sentences.join(' '));
 }

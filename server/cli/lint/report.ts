@@ -124,7 +124,14 @@ export interface BaseReport {
   readonly title: string;
   /** Number of workloads. Each build of one counts. */
   readonly compared: number;
-  readonly notCompared: readonly { readonly file: string; readonly reason: GapReason }[];
+  readonly notCompared: readonly BaseGap[];
+}
+
+export interface BaseGap {
+  readonly file: string;
+  readonly reason: GapReason;
+  /** False only if all that it is made from equals the revision. */
+  readonly mayHaveChanged: boolean;
 }
 
 /** The result of one `lint` run. */

@@ -6,6 +6,13 @@ import { withParents } from '#common/files/localPath';
 import { defaultPath, readPath, searchPath } from '#common/process/searchPath';
 import type { Context, Environment } from '../context';
 
+const SETTINGS = [
+  // Git before 2.36 takes the value `false` for a program.
+  'core.fsmonitor=',
+  // Otherwise a stray file makes Git expand a sparse index, which writes trees.
+  'sparse.expectFilesOutsideOfPatterns=true',
+];
+
 export class GitError extends Error {
   override readonly name = 'GitError';
 
@@ -32,7 +39,7 @@ export function runGit(
   if (program === undefined) return Promise.reject(new GitError('git was not found', 'ENOENT'));
 
   // A repository must not choose a program, and fsmonitor names one.
-  const all = ['-C', folder, '-c', 'core.fsmonitor=false', ...args];
+  const all = ['-C', folder, ...SETTINGS.flatMap((it) => ['-c', it]), ...args];
   const options = { env: environment(env, folder), signal, maxBuffer: maxBytes };
 
   return new Promise((resolve, reject) => {

@@ -37,7 +37,7 @@ export function sarif(report: LintReport, version: string): string {
     })),
   ].filter(({ text }) => text !== '');
   const ofRun = cluster ? uncheckedLines(cluster) : [];
-  if (base) ofRun.push(baseLine(base));
+  if (base) ofRun.push(baseLine(base, true));
   const notifications = [
     ...unread.map(({ file, reason }) => notification('error', file, `cannot be read: ${reason}`)),
     ...notes.map(({ name, text }) => notification('note', name, text)),

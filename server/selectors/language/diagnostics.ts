@@ -181,7 +181,12 @@ export function chosenLevel(found: Classified, severities: Severities): Diagnost
   if (ofDoubted && ofDoubted !== 'error') return ofDoubted;
 
   const { partOf, followsSetting = partOf } = ruleOf(code);
-  return severities[code] ?? (followsSetting && severities[followsSetting]) ?? levelOf(found);
+  const chosen = severities[code] ?? (followsSetting && severities[followsSetting]);
+
+  // A change that Flux may apply by force stays a remark, however strict the rule is set.
+  const isForced = code === 'immutable-selector' && found.severity === 'information';
+  if (isForced && (chosen === 'error' || chosen === 'warning')) return 'information';
+  return chosen ?? levelOf(found);
 }
 
 /**

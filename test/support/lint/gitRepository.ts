@@ -69,6 +69,9 @@ export class Repository {
       otherFindings: findings.filter((each) => !changes.includes(each)),
       message: changes[0]?.message,
       refused: changes.map((it) => `${it.severity} ${nameOf(it.file)}:${it.start.line}`),
+      changedGaps: json.base?.notCompared
+        .filter((it) => it.mayHaveChanged)
+        .map(({ file }) => nameOf(file)),
       gaps: json.base?.notCompared.map(({ file, reason }) => `${reason} ${nameOf(file)}`),
     };
   }

@@ -1,17 +1,21 @@
 /** Words the refused changes, and puts each on the line that wrote its label. */
 import { basename, dirname, join, relative } from 'node:path';
 import { groupBy } from '#common/collections/groupBy';
-import { decodeText, markedEncodingOf } from '#common/files/decodedText';
-import { readAtOnce } from '#common/files/manifestFiles';
 import type { Span } from '#common/sourceText/span';
 import { firstOf } from '#common/text/sentences';
 import { refusalText } from '#selectors/checks/cluster/checkImmutable';
 import type { Change } from '#selectors/checks/revision/compareSides';
 import { forAnyRelease } from '#selectors/language/across/places';
 import { cached } from '#selectors/language/cached';
-import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import {
+  diagnostic,
+  SEVERITIES,
+  type Diagnostic,
+  type DiagnosticLevel,
+} from '#selectors/language/diagnostics';
+import { buildTitle } from '#selectors/language/kustomize/kustomization';
 import { withoutIgnored } from '#selectors/language/ignoreComments';
-import { MAX_TEXT_BYTES } from '../../files/readText';
+import { readText } from './readDocuments';
 import type { RevisionCopy } from './revisionCopy';
 
 const CODE = 'immutable-selector';
@@ -56,17 +60,12 @@ export function changeFindings(
   const findings = new Map<string, Diagnostic[]>();
   const byLine = groupBy(placed, ({ path, span }) => `${span.start} ${path}`);
   for (const same of byLine.values()) {
-    const certain = same.filter((it) => !isInBase(it));
-    const [first, ...others] = certain.length > 0 ? certain : same;
+    const worst = SEVERITIES.find((level) => same.some((it) => severityOf(it) === level));
+    const [first, ...others] = same.filter((it) => severityOf(it) === worst);
     if (first) cached(findings, first.path, () => []).push(findingOf(first, others, copy));
   }
 
   return findings;
-}
-
-function readText(path: string): string {
-  const bytes = readAtOnce(path, MAX_TEXT_BYTES);
-  return bytes ? decodeText(bytes, markedEncodingOf(bytes)) : '';
 }
 
 /** Where to report on a whole kustomization or Chart.yaml: at its list of parts, or else its first key. */
@@ -98,6 +97,11 @@ function isIgnored(text: string, span: Span): boolean {
 const isInBase = ({ before, after }: Change): boolean =>
   before.isBase === true || after.isBase === true;
 
+function severityOf(change: Change): DiagnosticLevel {
+  if (change.after.forcedBy !== undefined) return 'information';
+  return isInBase(change) ? 'warning' : 'error';
+}
+
 function findingOf(
   change: PlacedChange,
   others: readonly PlacedChange[],
@@ -105,7 +109,8 @@ function findingOf(
 ): Diagnostic {
   const { before, after, refusal, span } = change;
   const titleOf = ({ after: { object } }: Change): string => `${object.kind} ${object.name ?? ''}`;
-  const buildOf = ({ after: { folder } }: Change): string => `the build of ${copy.nameOf(folder)}`;
+  const buildOf = ({ after: { folder, build = folder } }: Change): string =>
+    buildTitle(copy.nameOf(folder), build);
 
   const hasMoved = before.group !== after.group;
   const oldPlace = hasMoved ? ` (${copy.nameOf(before.build ?? before.file)})` : '';
@@ -118,6 +123,10 @@ function findingOf(
   );
   const also = affected.filter((it) => it !== titleOf(change));
   if (also.length > 0) sentences.push(`The change also affects ${firstOf(also)}.`);
+  if (after.forcedBy !== undefined)
+    sentences.push(
+      `Flux may then recreate the workload, since ${copy.nameOf(after.forcedBy)} has force: true.`,
+    );
   if (change.hasOldComment)
     sentences.push('That revision has the same ignore comment, so it does not count.');
 
@@ -127,9 +136,5 @@ function findingOf(
   else if (after.build && after.build !== change.path) advice = `In ${buildOf(change)}:`;
 
   const message = forAnyRelease(sentences.join(' '), after.object);
-  return {
-    ...diagnostic(CODE, message, span),
-    advice,
-    ...(isInBase(change) && { severity: 'warning' }),
-  };
+  return { ...diagnostic(CODE, message, span), advice, severity: severityOf(change) };
 }

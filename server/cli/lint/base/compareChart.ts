@@ -21,7 +21,7 @@ interface ReadChart {
   readonly files: ChartFiles;
 }
 
-const NOTHING: Comparison = { compared: 0, changes: [], gaps: [] };
+const NOTHING: Comparison = { compared: [], changes: [], gaps: [] };
 
 /** The revision's manifests must be in the copy already. */
 export async function compareChart(

@@ -1,12 +1,16 @@
 /** `lint --base`: compares the workloads of the checked files with those of a Git revision. Start here. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, parse, relative, resolve } from 'node:path';
-import { sum } from '#common/collections/sum';
 import { isBelow } from '#common/files/localPath';
 import { hasManifestExtension, SKIPPED_FOLDERS } from '#common/files/manifestFiles';
 import { cellText } from '#common/text/escape';
 import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
-import { compareSides, type Comparison } from '#selectors/checks/revision/compareSides';
+import {
+  alsoChangedIn,
+  compareSides,
+  type Change,
+  type Comparison,
+} from '#selectors/checks/revision/compareSides';
 import { fileWorkloads, type Tree } from '#selectors/checks/revision/fileWorkloads';
 import type { Gap, Side } from '#selectors/checks/revision/model';
 import { chartToRender, isTemplate } from '#selectors/helm/find';
@@ -14,13 +18,17 @@ import type { Diagnostic } from '#selectors/language/diagnostics';
 import type { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import type { LintPlan } from '../../args/lint';
 import type { Context } from '../../context';
+import { CliError } from '../../exit';
 import type { LintedCharts } from '../charts';
 import { reportedBelow } from '../files';
 import { readProject, type Project } from '../readProject';
-import type { BaseReport } from '../report';
+import type { BaseGap, BaseReport } from '../report';
+import { ChangedFiles } from './changedFiles';
+import { changedGitOps } from './changedGitOps';
 import { changeFindings } from './changeFindings';
 import { compareChart } from './compareChart';
-import type { Revision } from './revision';
+import { GapInputs } from './gapInputs';
+import { namedRevision, type Revision } from './revision';
 import { RevisionCopy } from './revisionCopy';
 
 /** What the run has read of today's files. */
@@ -50,35 +58,91 @@ export async function compareWithBase(
     (read.has(path) || checked.some((it) => isBelow(it, path))) && setups.of(path) !== 'excluded';
 
   const copy = new RevisionCopy(revision, context);
-  const title = cellText(revision.title);
   try {
-    context.notes.status(`Comparing with ${title} …`);
-    const comparisons = [await compareFiles(plan, context, today, copy)];
-    const requests = helm?.requests ?? [];
-    for (const request of requests) {
-      context.notes.status(`Comparing ${cellText(basename(request.chart))} with ${title} …`);
-      comparisons.push(await compareChart(request, requests, copy));
-    }
+    const comparison = await compareAll(plan, today, copy);
+    const changes = await withoutThoseInNamed(comparison.changes, plan, today, copy);
 
+    const files = [...read].filter(isReported);
+    const changed = new ChangedFiles(copy);
     const gaps = [
-      ...(helm ? [] : unrenderedCharts([...read].filter(isReported), checked)),
-      ...comparisons.flatMap((it) => it.gaps),
+      ...(helm ? [] : unrenderedCharts(files, checked)),
+      ...comparison.gaps,
+      ...copy.filtered.map((path): Gap => ({ path, reason: 'filtered' })),
+      ...changedGitOps(
+        files.filter((it) => !isTemplate(it)),
+        comparison.oldFiles,
+        changed,
+        copy,
+      ),
       ...unfollowed(checked, copy),
     ];
-    const changes = comparisons.flatMap((it) => it.changes);
     return {
       findings: changeFindings(changes, copy, isReported),
       report: {
         revision: revision.name,
         commit: revision.commit,
         title: revision.title,
-        compared: sum(comparisons.map(({ compared }) => compared)),
-        notCompared: shownGaps(gaps, plan.paths, setups, copy),
+        compared: comparison.compared.length,
+        notCompared: shownGaps(gaps, plan.paths, today, changed, copy),
       },
     };
   } finally {
     context.notes.clearStatus();
     copy.dispose();
+  }
+}
+
+interface FileComparison extends Comparison {
+  /** The manifests that were read in the copy. */
+  readonly oldFiles: readonly string[];
+}
+
+/** Compares the files, builds and charts with the revision in `copy`. */
+async function compareAll(
+  plan: LintPlan,
+  today: Today,
+  copy: RevisionCopy,
+): Promise<FileComparison> {
+  const { context } = copy;
+  const title = cellText(copy.revision.title);
+  context.notes.status(`Comparing with ${title} …`);
+  const ofFiles = await compareFiles(plan, context, today, copy);
+
+  const all: Comparison[] = [ofFiles];
+  const requests = today.helm?.requests ?? [];
+  for (const request of requests) {
+    context.notes.status(`Comparing ${cellText(basename(request.chart))} with ${title} …`);
+    all.push(await compareChart(request, requests, copy));
+  }
+
+  return {
+    compared: all.flatMap((it) => it.compared),
+    changes: all.flatMap((it) => it.changes),
+    gaps: all.flatMap((it) => it.gaps),
+    oldFiles: ofFiles.oldFiles,
+  };
+}
+
+/** Drops the changes that the user's revision has got since the merge base, as a release tag on a side branch can. */
+async function withoutThoseInNamed(
+  changes: readonly Change[],
+  plan: LintPlan,
+  today: Today,
+  { revision, context }: RevisionCopy,
+): Promise<readonly Change[]> {
+  if (changes.length === 0 || revision.commit === revision.namedCommit) return changes;
+
+  let copy: RevisionCopy | undefined;
+  try {
+    copy = new RevisionCopy(await namedRevision(revision, context), context);
+    return alsoChangedIn(await compareAll(plan, today, copy), changes);
+  } catch (error) {
+    // A partial clone may have only the files of the merge base.
+    if (error instanceof CliError) return changes;
+
+    throw error;
+  } finally {
+    copy?.dispose();
   }
 }
 
@@ -91,7 +155,7 @@ async function compareFiles(
   context: Context,
   { project, setups, kustomize }: Today,
   copy: RevisionCopy,
-): Promise<Comparison> {
+): Promise<FileComparison> {
   const { nameOf } = copy;
   const treeOf = (read: Project): Tree => ({
     ...read,
@@ -111,10 +175,11 @@ async function compareFiles(
   const given = plan.paths.map((path) => resolve(path));
   const old = await readOldProject(given, project, context, copy);
   const overlays = await kustomize.overlaysNear(given.map(asFile), project.index);
-  return compareSides(
+  const comparison = compareSides(
     withoutExcluded(fileWorkloads(treeOf(old))),
     withoutExcluded(fileWorkloads({ ...treeOf(project), overlays })),
   );
+  return { ...comparison, oldFiles: [...pathsOf(old)] };
 }
 
 /** False also for a link that is broken or leads to itself. */
@@ -185,16 +250,29 @@ function unfollowed(checked: readonly string[], copy: RevisionCopy): Gap[] {
 function shownGaps(
   gaps: readonly Gap[],
   given: readonly string[],
-  setups: ProjectFiles,
+  { setups, helm }: Today,
+  changed: ChangedFiles,
   copy: RevisionCopy,
-): BaseReport['notCompared'] {
-  const shown = new Map<string, BaseReport['notCompared'][number]>();
+): BaseGap[] {
+  const inputs = new GapInputs(copy.revision.root, (chart) => {
+    const request = helm?.requests.find((it) => copy.inWorkTree(it.chart) === chart);
+    const values = request?.values?.flatMap(({ path }) => path ?? []);
+    return values ?? setups.chart(chart)?.values ?? [];
+  });
+
+  const shown = new Map<string, BaseGap>();
   for (const { path, reason } of gaps) {
     const whole = copy.inWorkTree(path);
     if (!existsSync(whole) || setups.of(asFile(whole)) === 'excluded') continue;
 
     const file = given.some(isAbsolute) ? whole : relative('', whole) || '.';
-    shown.set(`${reason} ${file}`, { file, reason });
+    const key = `${reason} ${file}`;
+    if (shown.has(key)) continue;
+
+    // Only `path` keeps the name of a link.
+    const names = [path, ...inputs.of(whole)].map(copy.nameOf);
+    const mayHaveChanged = names.some((name) => changed.has(name));
+    shown.set(key, { file, reason, mayHaveChanged });
   }
 
   return [...shown.values()];

@@ -1,7 +1,7 @@
 /** Finds the commit that `--base` means, and lists its files. */
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isBelow } from '#common/files/localPath';
+import { isBelow, withParents } from '#common/files/localPath';
 import { cellText } from '#common/text/escape';
 import type { Context } from '../../context';
 import { usageError } from '../../exit';
@@ -22,15 +22,14 @@ export interface Revision {
   readonly name: string;
   /** The merge base of the user's revision and HEAD. */
   readonly commit: string;
+  /** The user's revision itself. */
+  readonly namedCommit: string;
   /** Such as `origin/main (3fa2c1d0)`. */
   readonly title: string;
   readonly entries: readonly TreeEntry[];
   /** The links and submodules of today's checkout. */
   readonly unfollowed: readonly TreeEntry[];
 }
-
-const FETCH_MORE =
-  'In a shallow clone, run "git fetch --unshallow", or set fetch-depth: 0 for actions/checkout.';
 
 export const LACKS_FILES =
   '--base: Git lacks the files of that revision, as in a partial clone. Clone without --filter. For actions/checkout, remove filter and sparse-checkout.';
@@ -44,20 +43,17 @@ export async function findRevision(
   context: Context,
 ): Promise<Revision> {
   const root = await findRoot(paths, context);
-  const git = async (args: readonly string[], problem: string): Promise<string> => {
-    const output = await runGit(root, args, context).catch((cause: unknown) => {
-      throw cause instanceof GitError ? usageError(cellText(problem), { cause }) : cause;
-    });
-    return output.toString().trimEnd();
-  };
+  const git = gitIn(root, context);
+  const isShallow = await git(['rev-parse', '--is-shallow-repository'], LACKS_FILES);
+  const fetchMore = fetchAdvice(revision, isShallow === 'true');
 
-  const unknown = `--base: Git knows no commit "${revision}". Check the name, or fetch it. ${FETCH_MORE}`;
+  const unknown = `--base: Git knows no commit "${revision}". Check the name, or fetch it. ${fetchMore}`;
   const named = await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], unknown);
 
   // Git also accepts an exclusion, such as `^main`.
   if (!/^[0-9a-f]+$/.test(named)) throw usageError(cellText(unknown));
 
-  const unrelated = `--base: "${revision}" and HEAD have no commit in common. ${FETCH_MORE}`;
+  const unrelated = `--base: "${revision}" and HEAD have no commit in common. ${fetchMore}`;
 
   // During a merge, the files have the other branch's changes already.
   const parents = await git(['rev-parse', '--revs-only', 'HEAD', 'MERGE_HEAD'], unrelated);
@@ -68,9 +64,50 @@ export async function findRevision(
   if (commit !== named) title = `${short} (the merge base with ${revision})`;
   else if (commit.startsWith(revision)) title = short;
 
+  const entries = await listEntries(root, commit, context);
+  return { root, name: revision, commit, namedCommit: named, title, ...entries };
+}
+
+/** The user's revision itself, in place of its merge base. */
+export async function namedRevision(revision: Revision, context: Context): Promise<Revision> {
+  const { root, namedCommit } = revision;
+  return { ...revision, commit: namedCommit, ...(await listEntries(root, namedCommit, context)) };
+}
+
+/** Returns a function that runs Git, and rejects with `problem` as a usage error if Git fails. */
+function gitIn(root: string, context: Context) {
+  return async (args: readonly string[], problem: string): Promise<string> => {
+    const output = await runGit(root, args, context).catch((cause: unknown) => {
+      throw cause instanceof GitError ? usageError(cellText(problem), { cause }) : cause;
+    });
+    return output.toString().trimEnd();
+  };
+}
+
+const REMOTE_BRANCH = /^(origin|upstream)\/(?!HEAD\b)(\w[\w./-]*)(?:[~^]\d*)*$/;
+
+/** Says how to get a revision and its history. A clone of one branch fetches no other unless it is named. */
+function fetchAdvice(revision: string, isShallow: boolean): string {
+  const [, remote, branch] = REMOTE_BRANCH.exec(revision) ?? [];
+  const what = branch ? `${remote} +${branch}:refs/remotes/${remote}/${branch}` : '--tags';
+  const command = `git fetch ${isShallow ? '--unshallow ' : ''}${what}`;
+  const naming = branch ? '' : " Name the remote's branch as origin/BRANCH.";
+  return `Run "${command}", or set fetch-depth: 0 for actions/checkout.${naming}`;
+}
+
+async function listEntries(
+  root: string,
+  commit: string,
+  context: Context,
+): Promise<Pick<Revision, 'entries' | 'unfollowed'>> {
+  const git = gitIn(root, context);
   const tree = await git(['ls-tree', '-r', '-z', commit], LACKS_FILES);
-  const index = await git(['ls-files', '-t', '--stage', '-z'], '--base: Git cannot read its index');
-  return { root, name: revision, commit, title, ...parseEntries(root, tree, index) };
+
+  // Without --sparse, Git expands a sparse index, which writes trees. Git before 2.35 lacks the flag.
+  const list = (...flags: string[]): Promise<string> =>
+    git(['ls-files', '-t', '--stage', '-z', ...flags], '--base: Git cannot read its index');
+  const index = await list('--sparse').catch(() => list());
+  return parseEntries(root, tree, index);
 }
 
 /** The root of the work tree that has all the paths. */
@@ -124,10 +161,14 @@ function parseEntries(
   const today = parse(index, INDEX_ENTRY);
 
   // A file that a sparse checkout hides is not deleted, so it must be absent from both sides.
-  const skipped = today.filter(({ tag }) => tag === 'S').map(({ name }) => name);
-  const hidden = new Set(skipped.filter((name) => !existsSync(join(root, name))));
+  // A sparse index lists whole folders, with a slash at the end.
+  const skipped = new Set(
+    today.filter(({ tag }) => tag === 'S').map(({ name }) => name.replace(/\/$/, '')),
+  );
+  const isHidden = (name: string): boolean =>
+    withParents(name).some((it) => skipped.has(it)) && !existsSync(join(root, name));
   return {
-    entries: parse(tree, TREE_ENTRY).filter(({ name }) => !hidden.has(name)),
+    entries: parse(tree, TREE_ENTRY).filter(({ name }) => !isHidden(name)),
     unfollowed: today.filter(({ type }) => type !== 'file'),
   };
 }

@@ -11,6 +11,7 @@ import { cached } from '#selectors/language/cached';
 import type { Context } from '../../context';
 import { usageError } from '../../exit';
 import { GitError, runGit } from '../runGit';
+import { hidesWorkloads, UNKNOWN_CONTENT } from './filteredFiles';
 import { LACKS_FILES, realPath, type Revision, type TreeEntry } from './revision';
 
 export const COPY_LIMITS = { files: 50_000, bytes: 256 * 1024 ** 2 };
@@ -31,6 +32,8 @@ export class RevisionCopy {
   readonly folder = realPath(
     inTemporaryFolder(() => mkdtempSync(join(tmpdir(), 'etcd-list-base-'))),
   );
+  /** The paths of the files whose old text we cannot read. */
+  readonly filtered: string[] = [];
   private readonly written = new Set<string>();
   private readonly names = new Map<string, string>();
   private bytes = 0;
@@ -117,7 +120,10 @@ export class RevisionCopy {
       if (type !== 'blob') throw usageError(LACKS_FILES);
 
       const end = start + Number(size);
-      this.write(name, output.subarray(start, end));
+      const stored = output.subarray(start, end);
+      const isFiltered = hidesWorkloads(stored, join(this.revision.root, name));
+      if (isFiltered) this.filtered.push(join(this.folder, name));
+      this.write(name, isFiltered ? UNKNOWN_CONTENT : stored);
       this.written.add(name);
       at = end + 1;
 

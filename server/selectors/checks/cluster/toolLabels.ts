@@ -66,12 +66,15 @@ export function appliedByTool(
   };
 }
 
-/** What the objects of Flux and Argo CD change when they apply any of these files. */
-export function toolChangesTo(files: readonly string[], workspace: ObjectIndex): ToolChange[] {
+/** What the objects of Flux and Argo CD change when they apply any of these files. Each has its object's `file`. */
+export function toolChangesTo(
+  files: readonly string[],
+  workspace: ObjectIndex,
+): (ToolChange & { readonly file: string })[] {
   return [...workspace.get('applies')].flatMap((applier) =>
-    (applier.object.toolChanges ?? []).filter(({ folder }) =>
-      files.some((file) => appliesFile(applier, folder, file, workspace)),
-    ),
+    (applier.object.toolChanges ?? [])
+      .filter(({ folder }) => files.some((file) => appliesFile(applier, folder, file, workspace)))
+      .map((change) => ({ ...change, file: applier.path })),
   );
 }
 

@@ -14,8 +14,8 @@ export interface Change {
 }
 
 export interface Comparison {
-  /** Number of pairs. */
-  readonly compared: number;
+  /** Today's workloads that were compared with an earlier one. */
+  readonly compared: readonly Workload[];
   readonly changes: readonly Change[];
   readonly gaps: readonly Gap[];
 }
@@ -30,7 +30,7 @@ interface Partners {
 export function compareSides(old: Side, today: Side): Comparison {
   const changes: Change[] = [];
   const gaps = [...today.gaps, ...old.gaps];
-  let compared = 0;
+  const compared: Workload[] = [];
 
   const pairing = new Pairing(old, today);
   for (const after of today.workloads) {
@@ -52,13 +52,22 @@ export function compareSides(old: Side, today: Side): Comparison {
     }
 
     changes.push(...found);
-    compared += 1;
+    compared.push(after);
   }
 
   // A workload without a known name may be the partner of any new one.
   for (const { object, shownPath } of old.workloads)
     if (object.name === undefined) gaps.push({ path: shownPath, reason: 'unknown' });
   return { compared, changes, gaps };
+}
+
+/** The changes that `other`, a comparison with another revision, finds too or cannot judge. */
+export function alsoChangedIn(other: Comparison, changes: readonly Change[]): Change[] {
+  const keyOf = (workload: Workload): string => `${workload.file}\0${placeOf(workload)}`;
+  const partOf = ({ after, refusal }: Change): string => `${keyOf(after)}\0${refusal.part}`;
+  const compared = new Set(other.compared.map(keyOf));
+  const refused = new Set(other.changes.map(partOf));
+  return changes.filter((it) => !compared.has(keyOf(it.after)) || refused.has(partOf(it)));
 }
 
 const idOf = ({ object }: Workload): string => identityOf(object, object.namespace);

@@ -136,6 +136,9 @@ function builtWorkload(built: FinalObject, build: string, tree: Tree): Workload 
 function withTools(workload: Workload, index: ObjectIndex): Workload {
   const changes = toolChangesTo([workload.build ?? workload.file], index);
   const toolKeys = changes.flatMap(({ reach, keys }) => (reach === 'selectors' ? keys : []));
-  if (!changes.some(({ isForced }) => isForced)) return { ...workload, toolKeys };
-  return { ...workload, toolKeys, object: { ...workload.object, isRecreated: true } };
+
+  // Without a path, a Kustomization may be meant for any repository, so one with a path says more.
+  const forced = changes.filter(({ isForced }) => isForced);
+  const [nearest] = forced.toSorted((a, b) => b.folder.length - a.folder.length);
+  return { ...workload, toolKeys, forcedBy: nearest?.file };
 }

@@ -13,6 +13,8 @@ export type GapReason =
   | 'unknown'
   | 'ambiguous'
   | 'ignored'
+  | 'filtered'
+  | 'gitOps'
   | 'link'
   | 'submodule';
 
@@ -45,6 +47,8 @@ export interface Workload {
   readonly builtKeys?: readonly string[];
   /** The keys that Argo CD adds to its selector. */
   readonly toolKeys?: readonly string[];
+  /** The file of a Flux Kustomization with `force`, which may apply it. */
+  readonly forcedBy?: string | undefined;
   /** The file or folder to name if it is not compared. */
   readonly shownPath: string;
   /** Set if we do not know what it applies. */
