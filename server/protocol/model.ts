@@ -159,6 +159,8 @@ export interface SeenChange {
   readonly text: string;
   /** How many changes had this text. */
   readonly count: number;
+  /** Only fields of `status` changed. */
+  readonly isStatus?: true;
 }
 
 /** What to call one object and several: `Pod`, `Pods`. */

@@ -36,6 +36,7 @@ const FLAGS = {
   keyIsPrefix: KEY_IS_PREFIX,
   // Hidden, and accepted only to say that a context has no history.
   context: { ...contextFlags().context, help: undefined },
+  kubeconfig: { ...contextFlags().kubeconfig, help: undefined },
   ...CONNECTION_FLAGS,
 };
 

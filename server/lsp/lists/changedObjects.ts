@@ -1,5 +1,6 @@
 /** Names the writer and the fields of each change that the panel's watch sees. */
 import { copyBytes, latin1 } from '#common/cluster/bytes';
+import { sum } from '#common/collections/sum';
 import { truncate } from '#common/text/escape';
 import type { StoredValue } from '#engine/lists/targets/target';
 import { compareVersions } from '#engine/sources/history/compareStates';
@@ -12,7 +13,7 @@ import { MAX_CELL_LENGTH } from './rows';
 /** @internal */
 export const MAX_KEPT_BYTES = 16_000_000;
 /** Enough to show two controllers that fight, among the status updates that they set off. */
-const MAX_TEXTS = 6;
+const MAX_TEXTS = 20;
 const FIRST_SEEN: SeenChange = { text: '(first change seen)', count: 1 };
 
 interface KeptVersion {
@@ -43,7 +44,7 @@ export class ChangedObjects {
     }
 
     const change = compareVersions(before.value, value, { ...this.form, key: item.key });
-    const changes = withChange(before.changes, changeText(change));
+    const changes = withChange(before.changes, change);
     this.keep(id, { value, changes });
     return changes;
   }
@@ -56,13 +57,13 @@ export class ChangedObjects {
   private take(id: string): KeptVersion | undefined {
     const version = this.kept.get(id);
     this.kept.delete(id);
-    this.bytes -= version?.value.length ?? 0;
+    if (version) this.bytes -= sizeOf(version);
     return version;
   }
 
   private keep(id: string, version: KeptVersion): void {
     this.kept.set(id, version);
-    this.bytes += version.value.length;
+    this.bytes += sizeOf(version);
     for (const oldest of this.kept.keys()) {
       if (this.bytes <= MAX_KEPT_BYTES) return;
 
@@ -71,13 +72,18 @@ export class ChangedObjects {
   }
 }
 
+const sizeOf = ({ value, changes }: KeptVersion): number =>
+  value.length + sum(changes.map(({ text }) => text.length));
+
 function changeText(change: FieldChange): string {
   const [writer, fields] = [writerText(change), fieldsText(change)];
   return truncate(writer === '' ? fields : `${writer}: ${fields}`, MAX_CELL_LENGTH);
 }
 
-function withChange(earlier: readonly SeenChange[], text: string): SeenChange[] {
+function withChange(earlier: readonly SeenChange[], change: FieldChange): SeenChange[] {
+  const text = changeText(change);
+  const isStatus = change.fields?.every((field) => /^status(?:\.|$)/.test(field)) === true;
   const count = (earlier.find((each) => each.text === text)?.count ?? 0) + 1;
   const others = earlier.filter((each) => each.text !== text);
-  return [{ text, count }, ...others].slice(0, MAX_TEXTS);
+  return [{ text, count, ...(isStatus && { isStatus }) }, ...others].slice(0, MAX_TEXTS);
 }

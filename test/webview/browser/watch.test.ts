@@ -111,17 +111,19 @@ describe.skipIf(noBrowser)('Watch', () => {
     expect(await header.count()).toBe(0);
 
     const changes = [
+      { text: 'by a: status.ready', count: 30, isStatus: true as const },
       { text: 'by restorer: spec.replicas', count: 12 },
       { text: 'by <b>tuner: spec.replicas', count: 11 },
     ];
     await send({ kind: 'MODIFIED', row: data.row(12, { version: '99000', changes }) });
     await header.waitFor();
-    await rowOf(12).getByRole('gridcell', { name: 'by restorer: spec.replicas' }).click();
+    await rowOf(12).getByRole('gridcell', { name: 'by a: status.ready' }).click();
     await expect
       .poll(() => panel.page.locator('.row-change').allInnerTexts())
       .toEqual([
-        'Changed 12× by restorer: spec.replicas',
         'Changed 11× by <b>tuner: spec.replicas',
+        'Changed 12× by restorer: spec.replicas',
+        'Changed 30× by a: status.ready',
       ]);
   });
 

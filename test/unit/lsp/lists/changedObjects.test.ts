@@ -37,10 +37,22 @@ it('counts the changes of two writers that fight over a field', () => {
   ]);
 });
 
-it('keeps only the six latest texts', () => {
+it('keeps only the 20 latest texts', () => {
   const { write } = startWatch();
-  const all = Array.from({ length: 9 }, (_, i) => write('a', { level: String(i) }, `m${i}`));
-  expect(all.at(-1)?.map(({ text }) => text[4])).toEqual(['8', '7', '6', '5', '4', '3']);
+  const all = Array.from({ length: 23 }, (_, i) => write('a', { level: String(i) }, `m${i}`));
+  expect(all.at(-1)).toHaveLength(20);
+  expect(all.at(-1)?.at(-1)?.text).toBe('by m3: data.level');
+});
+
+it.each([
+  [{ status: { ready: 1 } }, true],
+  [{ status: { ready: 1 }, spec: 1 }, undefined],
+  [{ statusPage: 1 }, undefined],
+])('tells whether %j changes only the status', (fields, isStatus) => {
+  const { add } = startWatch();
+  const type = { apiVersion: 'bake.io/v1', kind: 'Kiln' };
+  add('ADDED', 'a', JSON.stringify(type));
+  expect(add('MODIFIED', 'a', JSON.stringify({ ...type, ...fields }))[0]?.isStatus).toBe(isStatus);
 });
 
 it('compares with an added object, but not with a deleted one or across a gap', () => {

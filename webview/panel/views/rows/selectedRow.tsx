@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { bytesText, thousands } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/messages/links';
+import type { SeenChange } from '#protocol/model';
 import { queryText } from '#protocol/wording/queryText';
 import { columnText, isPlainValue } from '#protocol/rows/columns';
 import { isElsewhere, isRunning } from '../../run/run';
@@ -14,6 +15,10 @@ const linkButton = (text: string, title: string, act: () => void): VNode => (
     {text}
   </button>
 );
+
+/** A change of `status` often only follows another change. Among equals, the lines keep still. */
+const statusLast = (a: SeenChange, b: SeenChange): number =>
+  Number(a.isStatus ?? false) - Number(b.isStatus ?? false) || a.text.localeCompare(b.text);
 
 export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode | null {
   const { state, controller, grid } = props;
@@ -33,7 +38,7 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
   }, [wanted]);
   const shown = row && row.key === summaries.shown.key ? summaries.shown : {};
   const { links = {}, problems = [] } = shown;
-  const changes = activeRow?.changes ?? [];
+  const changes = activeRow?.changes?.toSorted(statusLast) ?? [];
   const lines = changes.length + problems.length;
 
   // These lines take their room from the grid, whose last row may be the selected one.

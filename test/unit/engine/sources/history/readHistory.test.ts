@@ -137,6 +137,12 @@ describe('history', () => {
     expect(stderr).toContain('an API server has no history');
   });
 
+  it('points to the watch with a kubeconfig too', async () => {
+    const { code, stderr } = await run('pods', '--kubeconfig=prod.yaml');
+    expect(code).toBe(2);
+    expect(stderr).toContain('etcd-list get pods -w --kubeconfig=prod.yaml');
+  });
+
   it.each([
     ['deployment gateway -n shop', 'etcd-list get deployment gateway -n shop -w --context=prod'],
     ['pods -l app=web', 'etcd-list get pods -l app=web -w --context=prod'],
