@@ -2,7 +2,7 @@
 import { verbatimText } from '#common/sourceText/mappedText';
 import { alignTable } from '#common/text/table';
 import { thousands } from '#common/text/numbers';
-import { FIELDS_IGNORED, TERM_HEADERS, termCells } from '#common/text/termText';
+import { TERM_HEADERS, termCells, termNotes } from '#common/text/termText';
 import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
 import type { SelectorInfo } from '#selectors/language/model';
 import { countTerms, isAnsweredBySpelling } from '#selectors/language/stored/termCounts';
@@ -62,11 +62,11 @@ export async function whyNothingFound(
   if (isAnsweredBySpelling(selector, reasons)) return { notes };
   if (!index.isExact) return { notes: [...notes, sampleText(index)] };
 
-  const rows = countTerms(labelSelector, index).map(termCells);
-  if (rows.length === 0) return { notes };
+  const terms = countTerms(labelSelector, index);
+  if (terms.length === 0) return { notes };
 
-  if (fieldSelector !== '') notes.push(FIELDS_IGNORED);
-  return { notes, table: alignTable([TERM_HEADERS, ...rows], { isRight: (at) => at === 1 }) };
+  const table = alignTable([TERM_HEADERS, ...terms.map(termCells)], { isRight: (at) => at === 1 });
+  return { notes: [...notes, ...termNotes(terms, fieldSelector)], table };
 }
 
 function emptyRangeText({ resource: { namespace, noun } }: LabelIndex): string {

@@ -12,7 +12,14 @@ export interface TermCount {
 }
 
 export const TERM_HEADERS: readonly string[] = ['WITHOUT', 'MATCH', 'THEY HAVE'];
-export const FIELDS_IGNORED = 'The counts ignore the field selector.';
+
+/** The sentences that the table needs, if any. */
+export function termNotes(terms: readonly TermCount[], fieldSelector: string): string[] {
+  const notes: string[] = [];
+  if (terms.every(({ matches }) => matches === 0)) notes.push('Dropping one term is not enough.');
+  if (fieldSelector !== '') notes.push('The counts ignore the field selector.');
+  return notes;
+}
 
 export function termCells({ term, matches, values, moreValues }: TermCount): string[] {
   const named = values.map(({ value, count }) => `${valueText(value)} (${thousands(count)})`);

@@ -254,13 +254,10 @@ export function wantedColumns(
 }
 
 /** Pixels that a column takes at most before the others have their room. */
-const most: Readonly<Record<string, number>> = {
-  name: 420,
-  labels: 170,
-  '=MESSAGE': 340,
-  changed: 340,
-};
+const most: Readonly<Record<string, number>> = { name: 420, labels: 170, '=MESSAGE': 340 };
 const MAX_CELL_WIDTH = 260;
+/** A writer and its fields are long, but must leave room for the name. */
+const CHANGED_SHARE = 0.42;
 const least = 44;
 const MIN_NAME_WIDTH = 120;
 const NARROW_NAMESPACE_WIDTH = 104;
@@ -297,9 +294,7 @@ export function layoutColumns(
 ): ColumnsLayout {
   const sized = all.map((column): Sized => {
     const own = choice?.widths.find(({ id }) => id === column.id)?.width;
-    const isTight = room.isNarrow && column.id === 'namespace';
-    const bound = isTight ? NARROW_NAMESPACE_WIDTH : (most[column.id] ?? MAX_CELL_WIDTH);
-    const width = own ?? Math.max(least, Math.min(room.needs(column), bound));
+    const width = own ?? Math.max(least, Math.min(room.needs(column), maxWidth(column, room)));
     return { column, isFixed: own !== undefined, width };
   });
   const ids = shownIds(sized, wanted, choice, room);
@@ -308,6 +303,12 @@ export function layoutColumns(
     room,
     room.isNarrow || !choice?.shown,
   );
+}
+
+function maxWidth({ id }: GridColumn, room: Room): number {
+  if (id === changedColumn.id) return Math.floor(room.width * CHANGED_SHARE);
+  if (id === 'namespace' && room.isNarrow) return NARROW_NAMESPACE_WIDTH;
+  return most[id] ?? MAX_CELL_WIDTH;
 }
 
 function shownIds(

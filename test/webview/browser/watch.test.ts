@@ -125,6 +125,9 @@ describe.skipIf(noBrowser)('Watch', () => {
         'Changed 12× by restorer: spec.replicas',
         'Changed 30× by a: status.ready',
       ]);
+
+    await panel.run();
+    await header.waitFor({ state: 'detached' });
   });
 
   it('stays off if the user declines to read the other pages', async () => {

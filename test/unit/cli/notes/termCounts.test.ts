@@ -98,6 +98,12 @@ it('reads only a sample of many Events, and says so', async () => {
   ]);
 });
 
+it('says so if no single term is the cause', async () => {
+  const { source } = await onContext(PODS);
+  const lines = await explain(source, 'pods', '-l!role,zone');
+  expect(lines).toContain('note: Dropping one term is not enough.');
+});
+
 it('says that the counts ignore a field selector', async () => {
   const { source } = await onContext(PODS);
   const lines = await explain(source, 'pods', '-l!role', '--field-selector=metadata.name=a');

@@ -13,6 +13,7 @@ import type { WatchStep, WatchUpdate } from '#protocol/messages/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { EtcdSource } from '#engine/sources/etcdSource';
 import { openEtcd } from '#test/lists/followedList';
+import { startFaultProxy } from '#test/network/faultProxy';
 import { query } from '../../client/support';
 
 /** Starts the panel's watch at this revision. Returns a function that fetches the next steps. */
@@ -57,4 +58,36 @@ it('tells the panel when it lists again after a 410', async () => {
     { kind: 'listing' },
     { kind: 'listed', revision: '4' },
   ]);
+});
+
+it("sends a change's fields with its row, but compares nothing across a gap", async () => {
+  const [etcd, restored] = await Promise.all([startDemoEtcd(), startDemoEtcd()]);
+  const tunnel = await startFaultProxy(etcd.endpoint);
+  onTestFinished(async () => {
+    await Promise.all([tunnel.close(), etcd.stop(), restored.stop()]);
+  });
+  const put = (nodeName: string, { store } = etcd): unknown => {
+    const metadata = { name: 'a', namespace: 'web', labels: { app: 'nginx' } };
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { nodeName } };
+    return store.put(utf8('/registry/pods/web/a'), utf8(JSON.stringify(pod)));
+  };
+  const nextSteps = await startWatch(tunnel.endpoint, '0');
+  const waitFor = async (kind: WatchStep['kind']): Promise<WatchStep> => {
+    for (;;) {
+      const step = (await nextSteps()).find((each) => each.kind === kind);
+      if (step) return step;
+    }
+  };
+
+  await waitFor('watching');
+  put('one');
+  put('two');
+  expect(await waitFor('MODIFIED')).toMatchObject({ row: { changes: [{ text: 'spec.nodeName' }] } });
+
+  put('one', restored);
+  tunnel.pointAt(restored.endpoint);
+  tunnel.cut();
+  await waitFor('listed');
+  put('three', restored);
+  expect(await waitFor('MODIFIED')).toMatchObject({ row: { changes: [{ text: '(first change seen)' }] } });
 });

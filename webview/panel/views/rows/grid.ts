@@ -231,6 +231,7 @@ export class Grid {
     this.arranging += 1;
     this.isArranging = false;
     this.watchedRows = undefined;
+    this.columns.forgetChanges();
     this.model.clear();
     this.chunksTaken = 0;
     this.keys.reset();

@@ -64,11 +64,7 @@ export class GridColumns {
 
   update(run: Run | null, choices: PanelState['columnChoices']): void {
     const isAsked = run?.query !== this.run?.query;
-    if (isAsked) {
-      this.watched = [];
-      this.hasChanges = false;
-    }
-
+    if (isAsked) this.watched = [];
     const sample = this.watched.length > 0 ? this.watched : sampleOf(run);
     const isGrown = sample.length !== this.sample.length || sample[0] !== this.sample[0];
     const isOther = this.takeList(run);
@@ -90,6 +86,14 @@ export class GridColumns {
       return [column.id, Math.max(this.needOf(column), this.cellsWidth(column, rows) + paddingPx)];
     });
     this.needs = new Map(needs);
+    this.layOut();
+  }
+
+  /** Drops the column of a watch's changes, when a new list replaces its rows. */
+  forgetChanges(): void {
+    if (!this.hasChanges) return;
+
+    this.hasChanges = false;
     this.layOut();
   }
 

@@ -1,7 +1,7 @@
 /** Below an empty list: what its label selector would match without each term. */
 import type { VNode } from 'preact';
 import { findOtherFilter } from '#common/text/listFilters';
-import { FIELDS_IGNORED, TERM_HEADERS, termCells } from '#common/text/termText';
+import { TERM_HEADERS, termCells, termNotes } from '#common/text/termText';
 import { sameSelection } from '../../query/query';
 import { isElsewhere } from '../../run/run';
 import type { ViewProps } from '../view';
@@ -16,9 +16,10 @@ export function TermCounts({ state }: Pick<ViewProps, 'state'>): VNode | null {
   const isWhole = resourceVersion === '' && continueToken === '' && !findOtherFilter(run.query);
   if (!isWhole || !sameSelection(run.query, query) || isElsewhere(run, status)) return null;
 
+  const notes = termNotes(terms, query.fieldSelector).join(' ');
   return (
     <table class="term-counts" aria-label="Matches without each term of the label selector">
-      {query.fieldSelector !== '' && <caption class="quiet">{FIELDS_IGNORED}</caption>}
+      {notes !== '' && <caption class="quiet">{notes}</caption>}
       <thead>
         <tr>
           {TERM_HEADERS.map((header) => (
