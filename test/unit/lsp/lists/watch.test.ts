@@ -61,15 +61,15 @@ it('tells the panel when it lists again after a 410', async () => {
 });
 
 it("sends a change's fields with its row, but compares nothing across a gap", async () => {
-  const [etcd, restored] = await Promise.all([startDemoEtcd(), startDemoEtcd()]);
+  const etcd = await startDemoEtcd();
   const tunnel = await startFaultProxy(etcd.endpoint);
   onTestFinished(async () => {
-    await Promise.all([tunnel.close(), etcd.stop(), restored.stop()]);
+    await Promise.all([tunnel.close(), etcd.stop()]);
   });
-  const put = (nodeName: string, { store } = etcd): unknown => {
+  const put = (nodeName: string): unknown => {
     const metadata = { name: 'a', namespace: 'web', labels: { app: 'nginx' } };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { nodeName } };
-    return store.put(utf8('/registry/pods/web/a'), utf8(JSON.stringify(pod)));
+    return etcd.store.put(utf8('/registry/pods/web/a'), utf8(JSON.stringify(pod)));
   };
   const nextSteps = await startWatch(tunnel.endpoint, '0');
   const waitFor = async (kind: WatchStep['kind']): Promise<WatchStep> => {
@@ -82,12 +82,16 @@ it("sends a change's fields with its row, but compares nothing across a gap", as
   await waitFor('watching');
   put('one');
   put('two');
-  expect(await waitFor('MODIFIED')).toMatchObject({ row: { changes: [{ text: 'spec.nodeName' }] } });
+  expect(await waitFor('MODIFIED')).toMatchObject({
+    row: { changes: [{ text: 'spec.nodeName' }] },
+  });
 
-  put('one', restored);
-  tunnel.pointAt(restored.endpoint);
   tunnel.cut();
+  for (const node of ['lost', 'listed']) put(node);
+  etcd.store.compact(etcd.store.revision);
   await waitFor('listed');
-  put('three', restored);
-  expect(await waitFor('MODIFIED')).toMatchObject({ row: { changes: [{ text: '(first change seen)' }] } });
+  put('three');
+  expect(await waitFor('MODIFIED')).toMatchObject({
+    row: { changes: [{ text: '(first change seen)' }] },
+  });
 });
