@@ -6,9 +6,10 @@ import { duration, timeText } from '#common/text/time';
 import type { ListTotal } from '#protocol/model';
 import { listCost } from '#protocol/costs/listCost';
 import { isServed } from '#protocol/costs/served';
-import { runWork } from '#protocol/costs/queryCosts';
-import type { ClusterWork } from '#protocol/costs/serverWork';
-import { clusterWorkText } from '#protocol/wording/serverWorkText';
+import { casesOf, isKnown, likelyOf, type CostPlan } from '#protocol/costs/costPlan';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
+import { rankedFigure } from '#protocol/costs/rankedFigure';
+import { keysLabel } from '#protocol/wording/planLabels';
 import type { LastRun } from './lastRuns';
 
 /**
@@ -18,15 +19,15 @@ import type { LastRun } from './lastRuns';
 export function receiptText(run: LastRun, now: number): string {
   const { at, total, etcdCost, failure, connectionName = '' } = run;
   const origin = joined([timeText(at, now), plainText(connectionName)]);
-  const cost = total ? costTexts(total, etcdCost?.cluster) : [];
+  const cost = total ? costTexts(total, etcdCost?.plan) : [];
   if (failure === undefined) return joined([...cost, origin]);
   if (failure.code === 'cancelled') return joined(['Stopped', ...cost, origin]);
   return joined([`Failed: ${plainText(failure.sentence)}`, origin]);
 }
 
 /** The user's API server comes first. If our run on etcd follows, it says that it is ours. */
-function costTexts(total: ListTotal, cluster: ClusterWork | undefined): string[] {
-  const server = cluster && clusterWorkText(cluster);
+function costTexts(total: ListTotal, plan: CostPlan | undefined): string[] {
+  const server = plan && yourWorkText(plan);
   const rows = counted(total.returned, 'row');
   const time = duration(listCost(total).durationMs);
   if (isServed(total)) {
@@ -38,8 +39,27 @@ function costTexts(total: ListTotal, cluster: ClusterWork | undefined): string[]
   return [server ? `API server: ${server} · this run: ${own}` : own, rows, time];
 }
 
+/** What the API server does, in a few words: `830 keys from etcd and 1,200 scanned`. Empty if that is unknown. */
+function yourWorkText(plan: CostPlan): string {
+  const lane = plan.yours?.lane;
+  if (lane?.is === 'unknown') return lane.why === 'otherEtcd' ? 'reads another etcd' : '';
+  if (lane === undefined) return '';
+  if (lane.is === 'eitherOr' && lane.on === 'version') return 'depends on the version';
+
+  const keys = `${keysLabel(plan, lane)} from etcd`;
+  if (!isKnown(lane)) return casesOf(lane).some(isKnown) ? keys : '';
+
+  const scanned = rankedFigure(lane, 'scanned');
+  const scans = scanned && scanned.most > 0 ? `${scanned.text} scanned` : '';
+  if (likelyOf(lane, 'keys') === 0) return scans || 'no keys from etcd';
+  return scans ? `${keys} and ${scans}` : keys;
+}
+
 function ownRunText(total: ListTotal): string {
-  const { keys, scanned, etcdRequests } = runWork(total) ?? {};
+  const lane = measuredPlan({ total, state: 'done' }).uncached;
+  const keys = likelyOf(lane, 'keys');
+  const scanned = likelyOf(lane, 'scanned');
+  const etcdRequests = likelyOf(lane, 'requests');
   if (scanned !== undefined) return `scanned ${thousands(scanned)}`;
   if (keys === undefined) return `${counted(listCost(total).requests, 'request')} to etcd`;
 

@@ -7,9 +7,10 @@ import { joined } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
 import { receiptLines, servedLines, type ListFacts } from '#protocol/wording/costText';
 import type { ListColumns, ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
-import { countingReadsText, etcdCostText, type EtcdCost } from '#protocol/costs/etcdCost';
+import { countingReadsText, type EtcdCost } from '#protocol/costs/etcdCost';
 import { allColumns, columnText, wantedColumns, withFoundInColumn } from '#protocol/rows/columns';
 import { hasSkipped, isServed } from '#protocol/costs/served';
+import { planTexts, yourServerText } from '#protocol/wording/planLines';
 import { uncountedText } from '#protocol/wording/servedText';
 
 /** Maximum number of rows in one results document. */
@@ -109,7 +110,11 @@ function etcdCostLines({ etcdCost }: Result): string[] {
   if (etcdCost === undefined) return [];
 
   const reads = countingReadsText(etcdCost);
-  return [etcdCostText(etcdCost), reads && `Not counted: ${reads}.`];
+  const { plan } = etcdCost;
+
+  // The receipt has the figures of our own run.
+  const lanes = plan?.ran === 'yours' ? planTexts(plan) : [plan ? yourServerText(plan) : ''];
+  return [...lanes, reads && `Not counted: ${reads}.`];
 }
 
 const NUMBER_COLUMNS = ['age', 'size', 'version'];

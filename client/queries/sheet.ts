@@ -5,7 +5,8 @@ import { wrapText } from '#common/text/wrapText';
 import type { Failure, FailureCode } from '#protocol/messages/errors';
 import { isStillOpen, type ConnectionHandle } from '#protocol/messages/handle';
 import type { ListDone } from '#protocol/model';
-import { queryCostTable, runWork, type QueryCostRow } from '#protocol/costs/queryCosts';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
+import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders, type LeadingLine } from '#protocol/costs/queryLeaders';
 import { isServed } from '#protocol/costs/served';
 import { NOT_CHECKED } from '#protocol/queries/queryFiles';
@@ -235,21 +236,15 @@ export class Sheet {
       const result = this.results[index];
       if (result === undefined) return { ...row, state: 'not run' };
 
-      const { total, etcdCost, rowCount: rows, bytes, ending } = result;
+      const { total, etcdCost, bytes, ending } = result;
       if (result.isRunning) return { ...row, state: 'running' };
 
       const state = this.states.get(index);
       if (state !== undefined) return { ...row, state };
       if (!total || !request || ending !== '') return { ...row, state: 'stopped' };
 
-      return {
-        ...row,
-        state: 'done',
-        rows,
-        bytes,
-        cluster: etcdCost?.cluster,
-        run: runWork(total),
-      };
+      const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done', bytes });
+      return { ...row, state: 'done', plan };
     });
   }
 

@@ -1,7 +1,9 @@
 import type { Clock } from '#common/time/clock';
 import type { Arriving } from '#common/text/arrivingText';
 import { asSentence } from '#common/text/sentences';
-import { costOnEtcd } from '#explain/answer/costOnEtcd';
+import { kindNames } from '#engine/lists/targets/kindNames';
+import { serverOfOwnRun } from '#explain/answer/planOfRun';
+import { unrunServerText } from '#protocol/wording/planLines';
 import { compareWays, type CompareHooks } from '#explain/compare/compare';
 import { forecastOf } from '#explain/compare/forecast';
 import { describeComparison } from '#explain/compare/describeComparison';
@@ -148,8 +150,8 @@ async function compare(
     );
     const compared = { ...list, request: { ...list.request, toEnd: toTheEnd } };
     const facts = connectionFacts(holder, settings.current);
-    const cost = connection.id.kind === 'demo' ? undefined : costOnEtcd(compared, facts);
-    const userServer = cost?.summary;
+    const yours = connection.id.kind === 'demo' ? undefined : await serverOfOwnRun(compared, facts);
+    const userServer = yours && unrunServerText(yours, kindNames(list.target));
     return { report: describeComparison(comparison, { ...subject, userServer }, true) };
   } catch (error) {
     if (!(error instanceof ComparisonFailedError)) throw error;

@@ -7,31 +7,23 @@ import type {
   ListSummary,
   WayFigures,
 } from '#protocol/messages/explain';
-import { estimateCost } from '#explain/cost/estimateCost';
-import type { ServedTotal } from '#protocol/costs/served';
 import type { Format, RequestCost } from '#explain/cost/model';
 import { findBasis } from '#explain/answer/basis';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { keysText, storedText } from '#explain/answer/estimateText';
 import { etcdVerdict } from '#explain/answer/etcdVerdict';
-import { versionCaseTexts } from '#explain/answer/clusterText';
-import { clusterWork } from '#explain/answer/clusterWork';
-import { minVersionText } from '#explain/answer/serverText';
 import { otherEtcdOf } from '#explain/answer/otherEtcd';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
-import { countText, etcdFigures, numberText, sizeText } from '#explain/answer/figureText';
-import { contradictionOf } from '#explain/ways/contradiction';
+import { etcdFigures, numberText, sizeText } from '#explain/answer/figureText';
 import type { Explanation } from '#explain/ways/model';
 import { parseStoredKeys } from '#explain/answer/parseStoredKeys';
-import { countedVerdict, runContradiction, servedBasis } from '#explain/answer/servedRun';
+import { servedBasis } from '#explain/answer/servedRun';
 import {
   summarize,
   withoutUnusedPages,
   type EstimateBasis,
   type MissingInput,
-  type Subject,
-  type Summary,
 } from '#explain/answer/summary';
 
 interface Explained {
@@ -70,28 +62,20 @@ export function listSummary(
     finished && asked.namespace === '' ? { ...basis.known, namespaces: undefined } : basis.known;
   const subject = { ...explained, asked, basis: { ...basis, known, pace } };
   const summary = summarize(subject);
-  const { verdict, versionCases } = verdictOf(subject, summary, run?.served);
-  const { answer, costs, cost, missing, noSaving, toTheEnd } = summary;
-  const contradiction = cost && run?.served && findContradiction(explained, cost, run.served);
+  const { answer, plan, costs, cost, missing, noSaving, toTheEnd } = summary;
   const needsCounts = missing === 'counts' && !run;
   const missingText = missing && !needsCounts ? MISSING_TEXTS[missing] : '';
-  const hasFigures = summary.basis !== '' && missing !== 'counts' && !contradiction;
+  const hasFigures = summary.basis !== '' && missing !== 'counts';
 
   // From page 2 on, the Token tab counts the later pages, unless the user has typed other figures.
   const isPastFirstPage = run !== undefined && pace === undefined;
   const hasTypedFigures = run?.served !== undefined && isGiven(explained.stored);
   const tokenTabCounts = isPastFirstPage && !hasTypedFigures;
   return {
-    verdict,
-    heading: explained.explanation.isPrefix
-      ? 'No API server can send this list'
-      : `Your API server: ${verdict.answer}`,
-    ...(versionCases !== undefined && { versionCases }),
-    answer:
-      contradiction && !contradictionOf(asked, explained.facts)
-        ? `Expected instead: ${answer}`
-        : answer,
-    ...(contradiction && { contradiction }),
+    verdict: etcdVerdict(withoutUnusedPages(subject)),
+    ...(plan && { plan }),
+    heading: '',
+    answer,
     costs: costs.filter(({ isImplied }) => !isImplied),
     toTheEnd: tokenTabCounts ? [] : toTheEnd,
     basis: `${lookAheadText(cost, basis)} ${summary.basis} ${missingText}`.trim(),
@@ -108,34 +92,6 @@ export function listSummary(
   };
 }
 
-/** Says whether the user's API server reads etcd. Its counters come first, and an assumed version decides nothing. */
-function verdictOf(
-  subject: Subject & Explained,
-  { cost, otherVersions }: Summary,
-  served: ServedTotal | undefined,
-): Pick<ExplainedList, 'verdict'> & Pick<ListSummary, 'versionCases'> {
-  const { asked, facts, basis } = subject;
-  const { bound = '', keys } = cost ? etcdFigures(cost) : {};
-  const read = keys?.likely ? bound + countText(keys, 'key') : undefined;
-  const byRules = etcdVerdict(withoutUnusedPages(subject), read);
-  const withAnswer = (answer: string) => ({ verdict: { ...byRules, answer } });
-
-  const counted = served && countedVerdict(served);
-  if (counted !== undefined) return withAnswer(counted);
-  if (cost?.way === 'watchCache' && contradictionOf(asked, facts) !== undefined)
-    return withAnswer('reads etcd, by its counters');
-  if (!served && otherEtcdOf(asked, facts) !== undefined) return withAnswer('reads another etcd');
-  if (otherVersions === undefined) return { verdict: byRules };
-
-  const { known } = basis;
-  const lowerBound = minVersionText(facts);
-  const { cases } = clusterWork(asked, facts, { known, ...(served && { served }) });
-  const texts = versionCaseTexts(asked, facts, known, cases);
-  const versionCases = [lowerBound && `It is ${lowerBound}.`, ...texts].join(' ').trim();
-  const differs = versionCaseTexts(asked, facts, known).length > 1;
-  return { ...withAnswer(differs ? 'it depends on the version' : byRules.answer), versionCases };
-}
-
 /** Explains why the watch cache scans a few more objects than the run checked: it looks ahead after a full page. */
 function lookAheadText(cost: RequestCost | undefined, { known }: EstimateBasis): string {
   const { matches } = known;
@@ -144,19 +100,6 @@ function lookAheadText(cost: RequestCost | undefined, { known }: EstimateBasis):
   const extra = cost.scanned.likely - (matches.checkpoints.at(-1)?.keys ?? 0);
   if (cost.otherwise || extra < 1 || extra > (cost.requests?.likely ?? 1)) return '';
   return `After a full page the cache looks at the next object, so it scans ${thousands(extra)} more than this run checked.`;
-}
-
-/**
- * Says how the API server's counters for a run contradict our prediction, if they do. After Next page,
- * the summary is for one page, but the counters are for several.
- */
-function findContradiction(
-  { asked, facts }: Explained,
-  cost: RequestCost,
-  run: ServedTotal,
-): string | undefined {
-  const needsWalk = run.requests > 1 && cost.kind === 'list';
-  return runContradiction(needsWalk ? estimateCost({ ...asked, toEnd: true }, facts) : cost, run);
 }
 
 const isGiven = (stored: StoredKeys | undefined): boolean => stored?.source.kind === 'given';

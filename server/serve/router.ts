@@ -29,7 +29,6 @@ const NO_OPENAPI = 'etcd-list serves stored objects read-only, and has no OpenAP
 const UNSENT_NOTICES: readonly ListNotice['kind'][] = [
   'readingDefinition',
   'resolved',
-  'forWatchCache',
   'foreignToken',
   'namespaceField',
   'costlyWalk',

@@ -32,6 +32,8 @@ import { isUnreadable } from '#engine/store/errors';
 import { unreadableText } from '../errors/describeError';
 import { noteEmptyRoot, noticePrinter } from '../notes/notices';
 import { CliError, ExitCode, failure, usageError } from '../exit';
+import { kindNames } from '#engine/lists/targets/kindNames';
+import { unrunServerText } from '#protocol/wording/planLines';
 import { UserServer } from '../receipts/userServer';
 import { repeatVerdict } from '../reports/repeatVerdict';
 import { sameSourceCommand } from '../sources/sameSourceCommand';
@@ -147,8 +149,9 @@ async function printComparison(
   }
 
   const list = { ...prepared, request: { ...prepared.request, toEnd: plan.toTheEnd } };
-  const cost = await userServer.costOf(list);
-  const report = describeComparison(comparison, { ...subject, userServer: cost?.summary }, true);
+  const yours = await userServer.laneOf(list);
+  const served = yours && unrunServerText(yours, kindNames(list.target));
+  const report = describeComparison(comparison, { ...subject, userServer: served }, true);
   const text = reportText(report, context.rows);
   await context.rows.write(text);
   repeatVerdict(text, [report], context);

@@ -20,6 +20,7 @@ import { explainQueries, type Explained } from '../explain/explainQueries';
 import { explainScript } from '../explain/script/explainScript';
 import { measureScript } from '../explain/script/measureScript';
 import { rankedAnswers, scriptOutput } from '../explain/script/scriptOutput';
+import { drawingColumns } from '../receipts/planOutput';
 import { interruptible } from '../terminal/interruptible';
 import { noteEmptyRoot, noticePrinter } from '../notes/notices';
 
@@ -37,7 +38,8 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
     }))
     .finally(() => inputs.close());
   const width = lineWidth(context.rows);
-  const print = (): string => withoutWebTokens(explainOutput(results, paste, { ...plan, width }));
+  const layout = { width, drawingColumns: drawingColumns(context.rows, context.env) };
+  const print = (): string => withoutWebTokens(explainOutput(results, paste, { ...plan, ...layout }));
   await context.rows.write(await interruptible(print, context.signal));
   handOver(context, () => ({ kind: 'explain', document: explainAnswers(results, paste, plan) }));
   return ExitCode.done;

@@ -6,7 +6,6 @@ import { FOLLOWS } from '#common/text/laterPages';
 import { counted, thousands } from '#common/text/numbers';
 import { SEARCH_LIMITS } from '#common/text/searchLimits';
 import { appliedFilters, findOtherFilter } from '#common/text/listFilters';
-import { wrapText } from '#common/text/wrapText';
 import { namesOf } from '#engine/kube/decode/object';
 import { keyText } from '#engine/kube/print/keyText';
 import { TokenLoopError } from '#engine/lists/errors';
@@ -16,8 +15,11 @@ import { checkListRequest, type PreparedList } from '#engine/lists/prepare';
 import { isPrefix } from '#engine/lists/request';
 import { runList, type ListHandlers, type ListOutcome } from '#engine/lists/run';
 import { TargetError } from '#engine/lists/targets/errors';
+import { kindNames } from '#engine/lists/targets/kindNames';
 import { wantedForm } from '#engine/lists/targets/target';
-import { runWork, type QueryCost } from '#protocol/costs/queryCosts';
+import { otherEtcdIn, type CostPlan } from '#protocol/costs/costPlan';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
+import { yourServerText } from '#protocol/wording/planLines';
 import type { Ability } from '#protocol/connections/sources';
 import type { OpenList, Source } from '#engine/sources/source';
 import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
@@ -49,12 +51,13 @@ import { FORMATS } from '../output/formats';
 import type { RowWriter } from '../output/rows';
 import { SkippedObjects } from '../output/unreadable';
 import { rowWriter } from '../output/writers';
+import { planOutput, type PlanOutput } from '../receipts/planOutput';
 import { Reporter } from '../receipts/reporter';
 import { optionWarnings, requestWarnings } from '../notes/requestAdvice';
 import { withVolumeWarning } from '../notes/volumeWarning';
 import { withStore } from '../sources/withStore';
 import { ServerReceipt } from '../receipts/serverReceipt';
-import { UserServer, type UserServerCost } from '../receipts/userServer';
+import { UserServer } from '../receipts/userServer';
 import { listEngine, requireEtcd, withSession, type CommandSession } from '../sources/session';
 import { continueCommand } from '../terminal/shell';
 import { nothingFound } from '../sources/snapshotReport';
@@ -134,7 +137,7 @@ export async function getInSession(
     userServer: new UserServer(session.source, plan, context),
     formatNotes: new Set(),
   },
-): Promise<{ readonly token: string; readonly cost: QueryCost }> {
+): Promise<{ readonly token: string; readonly cost: CostPlan | undefined }> {
   const { source } = session;
   const { userServer, formatNotes } = shared;
   checkSourceSupports(source, plan);
@@ -205,10 +208,7 @@ export async function getInSession(
 
       printFooter(outcome, listing);
       await explainEmptyList(outcome, listing);
-      const run = total && runWork(totalToJson(total, Number));
-      const cluster = outcome.serverCost?.cluster;
-      const fromEtcd = { cluster, run, rows: outcome.rows, bytes: reporter.listBytes };
-      return { last: outcome.last, cost: serverReceipt.cost ?? fromEtcd };
+      return { last: outcome.last, cost: serverReceipt.plan ?? outcome.cost };
     });
 
     // A watch would hide that its list is incomplete: that error is printed when the command ends.
@@ -270,8 +270,8 @@ interface Listing {
 interface PrintedList extends ListOutcome {
   /** etcd refused the keys below the one that was read. */
   readonly isOnlyKey: boolean;
-  /** Only for a list on etcd or a snapshot that an API server could send. */
-  readonly serverCost?: UserServerCost | undefined;
+  /** Only for a list on etcd or a snapshot. */
+  readonly cost?: CostPlan | undefined;
 }
 
 /** Writes the rows and the receipt. Throws what the list failed with. */
@@ -288,14 +288,15 @@ async function printList(listing: Listing, writer: RowWriter): Promise<PrintedLi
 
   const mayNote = plan.notesNamespaces && list.target.namespaced && !isPrefix(plan.request);
   const seen = { others: false };
+  const pageEnds = new PageEnds();
   const rows: ListHandlers['rows'] = (items) => {
     const home = source.defaultNamespace ?? 'default';
     const objects = mayNote && !seen.others ? items.map(({ object }) => object.object) : [];
     seen.others ||= objects.some((object) => object && namesOf(object).namespace !== home);
+    pageEnds.addRows(items);
     return events.rows(items);
   };
 
-  const pageEnds = new PageEnds();
   const page: ListHandlers['page'] = (one, totals) => {
     pageEnds.add(one);
     return events.page(one, totals);
@@ -323,15 +324,15 @@ async function printList(listing: Listing, writer: RowWriter): Promise<PrintedLi
   if (closedByReader(signal)) return outcome;
 
   if (seen.others) note(context, 'unlike kubectl, this lists all namespaces: add -n NAME, or -A');
-  const printed = { ...outcome, serverCost: await userServer?.costOf(list, pageEnds) };
+  const cost = await planOfOwnRun(outcome, listing, pageEnds, userServer);
+  const printed = { ...outcome, cost };
   const isEmpty = outcome.rows === 0 && outcome.last !== undefined;
 
   // The other receipts have already begun, and stay in one piece.
   if (isEmpty && isBrief(plan)) context.notes.line(noRowsText(printed, listing));
-  reporter.finish(outcome.totals);
+  reporter.finish(outcome.totals, reportPlan(cost, context));
   await serverReceipt.finish(served, outcome);
   if (isEmpty && !isBrief(plan)) context.notes.line(noRowsText(printed, listing));
-  printServerCost(printed, listing);
   return printed;
 }
 
@@ -342,13 +343,28 @@ function wantsServerCost({ plan, context, shared }: Listing): boolean {
   return isList && hasReader && plan.watch === undefined;
 }
 
-function printServerCost({ serverCost }: PrintedList, { context }: Listing): void {
-  if (serverCost === undefined) return;
+/** Undefined on a context. Without `userServer`, the plan has only our own run. */
+async function planOfOwnRun(
+  { totals: { total } }: ListOutcome,
+  { list }: Listing,
+  pageEnds: PageEnds,
+  userServer: UserServer | undefined,
+): Promise<CostPlan | undefined> {
+  if (total === undefined) return undefined;
 
-  const { notes, onServerCost } = context;
-  const lines = wrapText(serverCost.summary, '', '', notes.columns ?? Infinity);
-  if (onServerCost) onServerCost(serverCost.summary);
-  else for (const line of lines) notes.line(line);
+  const { pages, bytes } = pageEnds;
+  const run = { total: totalToJson(total, Number), pages, bytes, kind: kindNames(list.target) };
+  const yours = await userServer?.laneOf(list, pageEnds);
+  return { ...measuredPlan({ ...run, state: 'done' }), ...(yours && { yours }) };
+}
+
+/** Gives the plan to an assistant, or returns its lines. The receipt says all of a plan that has only our run. */
+function reportPlan(plan: CostPlan | undefined, context: Context): PlanOutput | undefined {
+  if (plan?.yours === undefined) return undefined;
+  if (context.onServerCost === undefined) return planOutput(plan, context);
+
+  context.onServerCost(yourServerText(plan));
+  return undefined;
 }
 
 const isBrief = ({ receipt, verbose }: GetPlan): boolean => receipt === 'text' && !verbose;
@@ -460,7 +476,7 @@ function noRowsText(outcome: PrintedList, listing: Listing): string {
   const values = isSelected ? `matching ${keys}` : keys;
   const listed = target.kind === 'values' ? values : target.name;
   const what = request.contains ? `${listed} with this text` : listed;
-  if (outcome.serverCost?.cluster.otherEtcd !== undefined) return `this etcd has no ${what}`;
+  if (otherEtcdIn(outcome.cost) !== undefined) return `this etcd has no ${what}`;
   if (skipped > 0) return `no ${what} that can be read: ${thousands(skipped)} left out`;
 
   // If a field selector dropped the objects, there would be nothing to count.
@@ -518,14 +534,14 @@ function emptyPrefixAdvice({ request, options, keyPrefix }: PreparedList): strin
 
 /** Whether a whole list of the present is empty, and its label selector may be the cause. */
 function isSelectorMiss(outcome: PrintedList, { source, plan: { request } }: Listing): boolean {
-  const { last, rows, skipped, emptyRoot, serverCost } = outcome;
+  const { last, rows, skipped, emptyRoot, cost } = outcome;
   if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '')
     return false;
   if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request))
     return false;
 
   // The objects are somewhere else, as another message says.
-  if (emptyRoot !== undefined || serverCost?.cluster.otherEtcd !== undefined) return false;
+  if (emptyRoot !== undefined || otherEtcdIn(cost) !== undefined) return false;
   return source.snapshot?.damage === undefined && !findOtherFilter(request);
 }
 

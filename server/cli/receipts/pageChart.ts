@@ -5,6 +5,7 @@ import { bytesText, counted, thousands } from '#common/text/numbers';
 import { alignTable } from '#common/text/table';
 import { duration } from '#common/text/time';
 import type { RequestRecord } from '#engine/store/interfaces';
+import { pagesGrow } from '#protocol/costs/doublingPages';
 import type { Context } from '../context';
 
 export interface ChartPage {
@@ -18,7 +19,7 @@ const MAX_BAR_WIDTH = 24;
 
 /** Draws a bar for each page of a list. Empty unless the pages grow: the totals say all about equal pages. */
 export function pageChart(pages: readonly ChartPage[], { notes, style }: Context): string[] {
-  if (!pages.some(({ limit }, i) => limit > (pages[i - 1]?.limit ?? limit))) return [];
+  if (!pagesGrow(pages)) return [];
 
   const [shown, rest] = [pages.slice(0, MAX_BARS), pages.slice(MAX_BARS)];
   const measures = pages[0]?.measured ? ['matched', 'bytes', 'time'] : [];

@@ -6,6 +6,7 @@ import { totalToJson } from '#engine/store/receipt/receiptForm';
 import type { ReceiptForm } from '../args/plan';
 import { closedByReader, note, throttledStatus, type Context } from '../context';
 import { pageChart, type ChartPage } from './pageChart';
+import type { PlanOutput } from './planOutput';
 import { printReceiptLine } from './printReceiptLine';
 import { requestLine, totalLine } from './receiptJson';
 import { receiptHeader, roundTripLine, runningText, remainingLine } from './receiptText';
@@ -46,7 +47,7 @@ export class Reporter {
   }
 
   /** Writes the totals of all pages; none for a list that read nothing, whose error says it all. */
-  finish({ total, pages }: Totals): void {
+  finish({ total, pages }: Totals, plan?: PlanOutput): void {
     const { notes, rows } = this.context;
     notes.clearStatus();
     if (total === undefined) return;
@@ -63,7 +64,11 @@ export class Reporter {
     if (isBrief && total.fetched === 0 && total.error && total.error.code !== 'cancelled') return;
 
     this.flush();
-    const lines = [...pageChart(this.pages, this.context), ...this.totalText(total, pages)];
+    const totals = this.totalText(total, pages, plan?.isDrawn === true);
+
+    // A drawing follows the bars, but sentences read better after the figures.
+    const cost = plan?.isDrawn ? [...plan.lines, ...totals] : [...totals, ...(plan?.lines ?? [])];
+    const lines = [...pageChart(this.pages, this.context), ...cost];
     const hasTable = !isBrief || total.returned > 0;
     if (hasTable && notes.isTTY && rows.isTTY && lines.length > 0) notes.line('');
     for (const line of lines) notes.line(line);
@@ -139,13 +144,13 @@ export class Reporter {
     return `${receiptHeader(style, columns)}\n${line}`;
   }
 
-  private totalText(total: CommandTotal, pages: number): string[] {
+  private totalText(total: CommandTotal, pages: number, isDrawn: boolean): string[] {
     if (total.requests === 0 && total.servedBy === undefined) return [];
 
     const list = { limit: this.isSingleKey ? 0 : this.limit, lists: pages, bytes: this.listBytes };
     const bold = (text: string): string => this.context.style.bold(text);
     const isBrief = this.form === 'brief';
-    const lines = receiptLines(totalToJson(total, Number), { ...list, isBrief }, bold);
+    const lines = receiptLines(totalToJson(total, Number), { ...list, isBrief, isDrawn }, bold);
     return isBrief ? lines : [...lines, ...remainingLine(total)];
   }
 }

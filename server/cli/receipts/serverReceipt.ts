@@ -1,8 +1,8 @@
 /** Prints the cost of a list through an API server, which gives no receipt of its etcd requests. */
 import { arrivingText } from '#common/text/arrivingText';
 import { thousands } from '#common/text/numbers';
-import { wrapText } from '#common/text/wrapText';
-import { ownRequestsText, whyNoPagesText } from '#protocol/wording/workedOutText';
+import { planTexts } from '#protocol/wording/planLines';
+import { ownRequestsText } from '#protocol/wording/workedOutText';
 import { servedLines } from '#protocol/wording/costText';
 import {
   toServerCounts,
@@ -11,14 +11,16 @@ import {
 } from '#engine/sources/apiServer/serverCost';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ListOutcome } from '#engine/lists/run';
+import { kindNames } from '#engine/lists/targets/kindNames';
 import type { CommandError } from '#engine/lists/totals';
-import type { EtcdCost } from '#protocol/costs/etcdCost';
-import type { QueryCost } from '#protocol/costs/queryCosts';
+import type { CostPlan } from '#protocol/costs/costPlan';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
 import type { OnServedPage, ServedPage, ServedTotal, WorkedOut } from '#protocol/costs/served';
 import type { OpenList, ServerCounters } from '#engine/sources/source';
 import type { GetPlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { pageChart } from './pageChart';
+import { planOutput } from './planOutput';
 import { printReceiptLine } from './printReceiptLine';
 import { remainingLine } from './receiptText';
 import type { UserServer } from './userServer';
@@ -34,7 +36,7 @@ interface Listed {
 export class ServerReceipt {
   readonly countsCost: boolean;
   /** Known after `finish`. */
-  cost: QueryCost | undefined;
+  plan: CostPlan | undefined;
   private bytes = 0;
   private durationMs = 0;
   private form: ServedPage['form'];
@@ -86,39 +88,40 @@ export class ServerReceipt {
       durationMs: this.durationMs,
       ...('unknown' in cost ? {} : { counts: toServerCounts(cost) }),
     };
-    if (plan.receipt === 'text') {
-      if (rows > 0 && notes.isTTY && this.context.rows.isTTY) notes.line('');
-      this.print(servedLines(total, this.form));
-      if (plan.verbose) this.print(remainingLine({ remainingItemCount }));
-    }
 
     // A watch must start at once.
     const isWanted = plan.request.name === undefined && plan.watch === undefined;
     const workedOut = isWanted ? await workOutPages?.(this.context.signal) : undefined;
-    const etcdCost = workedOut && (await this.summarize(total, workedOut));
-    this.cost = { cluster: etcdCost?.cluster, rows, bytes: this.bytes, form: this.form };
+    const costPlan = await this.planOf(total, workedOut);
+    this.plan = costPlan;
     if (plan.receipt === 'json') {
-      const json = workedOut ? { ...workedOut, summary: etcdCost?.summary } : null;
+      const json = workedOut ? workedOutJson(workedOut, costPlan) : null;
       this.printJson(counters, rows, { ...costJson(cost), ...position, workedOut: json });
-    } else if (workedOut) {
-      const width = notes.columns ?? Infinity;
-      this.print(wrapText(etcdCost?.summary ?? '', '', '', width));
-      this.print(pageChart(workedOut.etcd?.pages ?? [], this.context));
-      const parts = pagesCaption(workedOut);
-      const line = parts.join(' · ');
-      this.print(line.length > width ? parts : [line]);
+      return;
     }
+
+    if (rows > 0 && notes.isTTY && this.context.rows.isTTY) notes.line('');
+    const { lines = [], isDrawn = false } = workedOut ? planOutput(costPlan, this.context) : {};
+    const bars = pageChart(workedOut?.etcd?.pages ?? [], this.context);
+    const totals = servedLines(total, this.form, isDrawn);
+    if (plan.verbose) totals.push(...remainingLine({ remainingItemCount }));
+
+    // A drawing follows the bars, but sentences say whose bars follow.
+    this.print(isDrawn ? [...bars, ...lines, ...totals] : [...totals, ...lines, ...bars]);
+    const parts = workedOut ? pagesCaption(workedOut) : [];
+    const caption = parts.join(' · ');
+    this.print(caption.length > (notes.columns ?? Infinity) ? parts : [caption]);
   }
 
-  /** Who serves the list, and what it takes from etcd, or why that is unknown. */
-  private async summarize(total: ServedTotal, workedOut: WorkedOut): Promise<EtcdCost> {
+  private async planOf(total: ServedTotal, workedOut: WorkedOut | undefined): Promise<CostPlan> {
     const { list, userServer } = this.listed;
-    const { whoServes } = await import('#explain/answer/whoServes');
-    const facts = await userServer.facts();
-    const who = whoServes(list, facts, total, workedOut.etcd, { why: workedOut.why });
-    const noVersion = facts.isUnread ? "The server's version could not be read." : '';
-    const summary = [noVersion, who.summary, whyNoPagesText(workedOut)].filter(Boolean).join(' ');
-    return { ...who, summary, lists: [workedOut] };
+    const kind = kindNames(list.target);
+    const measured = measuredPlan({ total, state: 'done', kind, form: this.form });
+    if (workedOut === undefined) return measured;
+
+    const { lanesOfServedRun } = await import('#explain/answer/planOfRun');
+    const run = { total, lists: [{ ...total, workedOut }] };
+    return { ...measured, ...lanesOfServedRun(list, await userServer.facts(), run) };
   }
 
   private print(lines: readonly string[]): void {
@@ -140,7 +143,7 @@ export class ServerReceipt {
   }
 }
 
-/** Names our own requests for working out etcd's pages. Empty if we sent none: then the summary says it all. */
+/** Names our own requests for working out etcd's pages. Empty if we sent none: then the plan says it all. */
 function pagesCaption(workedOut: WorkedOut): string[] {
   const own = ownRequestsText(workedOut);
   if (own === '') return [];
@@ -151,6 +154,12 @@ function pagesCaption(workedOut: WorkedOut): string[] {
 
   const scanned = `${thousands(evaluated)} of ${thousands(keys)} keys evaluated`;
   return [scanned, `worked out from ${own}`];
+}
+
+/** The documented fields of `workedOut`. */
+function workedOutJson({ etcd, why, message, ownRequests }: WorkedOut, plan: CostPlan): object {
+  const summary = planTexts(plan).join(' ');
+  return { ...(etcd && { etcd }), ...(why && { why }), ...(message && { message }), ownRequests, summary };
 }
 
 const UNKNOWN = { etcd: null, watchCache: null } as const;

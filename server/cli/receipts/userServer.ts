@@ -9,11 +9,9 @@ import type { Evidence } from '#explain/facts/evidence';
 import type { FactOrigin } from '#explain/facts/origin';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
-import type { EtcdCost } from '#protocol/costs/etcdCost';
+import type { YourServer } from '#protocol/costs/costPlan';
 import type { ConnectionPlan } from '../args/connection';
 import type { Context } from '../context';
-
-export type UserServerCost = Required<Pick<EtcdCost, 'summary' | 'cluster'>>;
 
 const VERSION_FLAG: FactOrigin = { kind: 'flag', name: '--kubernetes-version' };
 
@@ -59,16 +57,18 @@ export class UserServer {
   }
 
   /** Undefined on a context, and for a list that no API server could send. */
-  async costOf(list: PreparedList, pageEnds?: PageEnds): Promise<UserServerCost | undefined> {
-    if (this.source.etcd === undefined || !this.couldSend(list)) return undefined;
+  async laneOf(list: PreparedList, pageEnds?: PageEnds): Promise<YourServer | undefined> {
+    const { etcd } = this.source;
+    if (etcd === undefined || !this.couldSend(list)) return undefined;
 
     // An etcd without Kubernetes needs none of Explain's code.
     const { connection, kubernetesVersion } = this.plan;
     const { hasNoApiServer } = await this.readServer();
     if (hasNoApiServer && !connection.importedManifest && !kubernetesVersion) return undefined;
 
-    const { costOnEtcd } = await import('#explain/answer/costOnEtcd');
-    return costOnEtcd(list, await this.facts(), pageEnds);
+    const { serverOfOwnRun } = await import('#explain/answer/planOfRun');
+    const run = pageEnds && { pageEnds, etcd: etcd.reader, signal: this.context.signal };
+    return serverOfOwnRun(list, await this.facts(), run);
   }
 
   private couldSend(list: PreparedList): boolean {

@@ -1,6 +1,7 @@
 /** Runs queries in order; a query can continue the list of an earlier one. */
 import { cellText } from '#common/text/escape';
-import { queryCostTable, type QueryCost, type QueryCostRow } from '#protocol/costs/queryCosts';
+import type { CostPlan } from '#protocol/costs/costPlan';
+import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders } from '#protocol/costs/queryLeaders';
 import { NOT_CHECKED } from '#protocol/queries/queryFiles';
 import type { QueryRequest } from '#selectors/language/query/model';
@@ -28,7 +29,7 @@ export interface QueryRunParts {
 }
 
 type Outcome =
-  | { readonly kind: 'done'; readonly token: string; readonly cost: QueryCost }
+  | { readonly kind: 'done'; readonly token: string; readonly cost: CostPlan | undefined }
   | { readonly kind: 'failed' | 'skipped' };
 
 export class QueryRun {
@@ -161,13 +162,12 @@ export class QueryRun {
     const rows = queries.map((query): QueryCostRow => {
       const outcome = this.outcomes.get(query.index);
       const label = query.name ?? query.title ?? queryHeading(query, text, plan).request;
-      const cost = outcome?.kind === 'done' ? outcome.cost : {};
       return {
         line: query.line + 1,
         label,
         resource: query.request?.resource,
         state: this.stateOf(query),
-        ...cost,
+        plan: outcome?.kind === 'done' ? outcome.cost : undefined,
       };
     });
     const leaders = queryCostLeaders(rows, '--kubernetes-version').map(({ text }) => text);

@@ -14,8 +14,6 @@ import type { ListRequest } from './request';
 export type ListNotice =
   | LookupNotice
   | { readonly kind: 'notNamespaced'; readonly name: string }
-  /** An API server would not ask etcd for this list. */
-  | { readonly kind: 'forWatchCache'; readonly resourceVersion: string }
   /** The token is one that a 410 offers. */
   | { readonly kind: 'laterRevision' }
   /** The user asked for a stream, but pages are read. */
@@ -50,9 +48,8 @@ export function readingNotices(
   options: ListOptions,
   { stream }: Pick<ListRequest, 'stream'>,
 ): ListNotice[] {
-  const { resourceVersion, recursive, predicate } = options;
+  const { recursive, predicate } = options;
   const notices: ListNotice[] = [];
-  if (isForWatchCache(options)) notices.push({ kind: 'forWatchCache', resourceVersion });
   if (continuesAtLatest(predicate.continueToken)) notices.push({ kind: 'laterRevision' });
   if (stream === 'auto' || stream === 'off') return notices;
 
@@ -65,18 +62,3 @@ export function readingNotices(
   return notices;
 }
 
-/**
- * Whether an API server always serves this list from its watch cache, whatever etcd supports.
- * Upstream: `ShouldDelegateList` of `pkg/storage/cacher/delegator`.
- */
-function isForWatchCache({
-  resourceVersion,
-  resourceVersionMatch,
-  predicate,
-}: ListOptions): boolean {
-  if (resourceVersion === '' || predicate.continueToken !== '') return false;
-  if (resourceVersionMatch === 'NotOlderThan') return true;
-
-  // Without a match, any version but 0 together with a limit means exactly that version.
-  return resourceVersionMatch === '' && (resourceVersion === '0' || predicate.limit <= 0n);
-}

@@ -132,10 +132,7 @@ export async function runList(
 
 /** Sends the notices that follow from the request alone, before anything is read. */
 function noteRequest(list: PreparedList, handlers: ListHandlers, { servedFrom }: RunOptions): void {
-  for (const notice of readingNotices(list.options, list.request)) {
-    // That an API server would use its watch cache is news only if we read etcd.
-    if (notice.kind !== 'forWatchCache' || servedFrom === 'etcd') handlers.notice(notice);
-  }
+  for (const notice of readingNotices(list.options, list.request)) handlers.notice(notice);
 
   // With a namespace in the field selector, later pages can lose or repeat rows (rule N1).
   const namespace = fieldNamespace(list.request);

@@ -25,8 +25,6 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
   switch (notice.kind) {
     case 'notNamespaced':
       return `${notice.name} are not namespaced: the namespace has no effect`;
-    case 'forWatchCache':
-      return `with resourceVersion=${notice.resourceVersion} an API server answers from its watch cache, not from etcd: this is what etcd would have to read`;
     case 'laterRevision':
       return 'This list mixes two revisions: it continued at the latest one, so it lacks what has changed in its earlier pages since they were read. If a stream broke off, its objects may repeat.';
     case 'notStreamed':

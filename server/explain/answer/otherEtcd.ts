@@ -12,6 +12,3 @@ export function otherEtcdOf(asked: ServedResource, facts: ServerFacts): string |
   const address = isCustom ? undefined : facts.otherEtcds?.get(stored);
   return address && cellText(address);
 }
-
-export const otherEtcdText = (address: string): string =>
-  `The API server keeps this resource in another etcd, at ${address} (--etcd-servers-overrides), so the main etcd does not show its objects.`;

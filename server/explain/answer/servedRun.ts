@@ -1,10 +1,9 @@
-/** What a list through an API server shows of its objects, and whether it contradicts the prediction. */
+/** What a list through an API server shows of its objects. */
 import { exactly } from '#common/text/estimatedFigure';
-import { counted } from '#common/text/numbers';
 import { activeFilters } from '#engine/lists/request';
 import type { ServedTotal, ServerCounts } from '#protocol/costs/served';
 import { planRequest, type CostedPlan } from '#explain/cost/plan';
-import type { KnownObjects, RequestCost } from '#explain/cost/model';
+import type { KnownObjects } from '#explain/cost/model';
 import { findBasis } from './basis';
 import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
@@ -116,46 +115,4 @@ function checkedInEtcd(run: ServedTotal): number | undefined {
 
   const { etcd, watchCache } = ownCounts(run) ?? {};
   return watchCache ? undefined : etcd?.evaluated;
-}
-
-/** What the run read from etcd, in a few words. Undefined if the counters do not show it. */
-export function countedVerdict({ counts }: ServedTotal): string | undefined {
-  const { etcd, watchCache, otherLists } = counts ?? {};
-  const by = 'by its counters';
-  if (etcd === undefined) return watchCache && `no keys from etcd, ${by}`;
-  if (otherLists === 0 && etcd.fetched) return `${counted(etcd.fetched, 'key')} from etcd, ${by}`;
-  return watchCache ? undefined : `reads etcd, ${by}`;
-}
-
-const NO_SNAPSHOT =
-  "Later pages come from etcd if the cache has no snapshot of the first page's revision. Before Kubernetes 1.38, it has none if nobody wrote to the resource since etcd's last compaction.";
-
-/** Why the run differs from `cost`. Other clients' lists can add to a counter, but cannot keep one from growing. */
-export function runContradiction(cost: RequestCost, run: ServedTotal): string | undefined {
-  const { counts, requests } = run;
-
-  // The prediction for one page says nothing about several.
-  if (counts === undefined || (requests > 1 && cost.kind !== 'walk')) return undefined;
-
-  const ways = [cost.way, cost.laterWay].filter((way) => way !== undefined).slice(0, requests);
-  const fetched = counts.etcd?.fetched ?? 0;
-  const but = "But the server's counters show that";
-  if (counts.watchCache === undefined) {
-    return fetched > 0 && ways.includes('watchCache')
-      ? `${but} its watch cache served nothing. The cache may be off, or etcd older than 3.4.31 or 3.5.13.`
-      : undefined;
-  }
-
-  if (ways.some((way) => way !== 'watchCache')) {
-    const why = cost.otherwise
-      ? 'The cache had a snapshot of the revision, as after a recent write.'
-      : 'Check the version and the feature gates.';
-    return counts.etcd ? undefined : `${but} it answered from its watch cache alone. ${why}`;
-  }
-
-  // If other lists ran meanwhile, the keys from etcd may be theirs.
-  if (fetched === 0 || counts.otherLists > 0) return undefined;
-
-  const why = requests > 1 ? NO_SNAPSHOT : 'The cache may not have caught up with etcd in time.';
-  return `${but} it read ${counted(fetched, 'key')} from etcd as well. ${why}`;
 }

@@ -1,4 +1,5 @@
 /** Words who serves a request by the rules of the server's version, for `get` and for `explain`. */
+import { NOT_IF_AGGREGATED } from '#protocol/wording/planSentences';
 import type { RequestKind } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
 import { contradictionOf } from '#explain/ways/contradiction';
@@ -51,9 +52,11 @@ export function servingText(
   return `${who} answers the first page from its watch cache${byDefault}${later}${work}.`;
 }
 
-/** Warns that the answer does not hold for an aggregated API. Empty for a resource known to be built in or custom. */
-export function customResourceText(asked: ExplainRequest): string {
+/** Whether a resource is not known to be built in or custom, so that an aggregated API may serve it. */
+export function mayBeAggregated(asked: ExplainRequest): boolean {
   const { isCustom, namespaced } = requestedResourceOf(asked);
-  const isUnknown = asked.servedBy === 'unknown' || (isCustom && namespaced === undefined);
-  return isUnknown ? 'That holds for a custom resource, not for an aggregated API.' : '';
+  return asked.servedBy === 'unknown' || (isCustom && namespaced === undefined);
 }
+
+export const customResourceText = (asked: ExplainRequest): string =>
+  mayBeAggregated(asked) ? NOT_IF_AGGREGATED : '';

@@ -2,6 +2,8 @@
 import { exactly } from '#common/text/estimatedFigure';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { counted, roughBytes } from '#common/text/numbers';
+import type { CostPlan } from '#protocol/costs/costPlan';
+import { nearestVersionText, otherEtcdText } from '#protocol/wording/planSentences';
 import type { ServingWay } from '#protocol/costs/estimate';
 import { cheaperWays, isSmallList } from '#explain/cost/cheaperWays';
 import { estimateCost, fitsOneResponse } from '#explain/cost/estimateCost';
@@ -17,7 +19,7 @@ import {
   tooLargeText,
   unpricedText,
 } from './answerText';
-import { otherVersionsText } from './clusterText';
+import { otherVersionsText } from './otherVersions';
 import { costLines, isLoggedRange, showsJsonEstimate, type CostLine } from './costLines';
 import { ESTIMATE_MARK } from './figureText';
 import { explainInformer } from './informer';
@@ -26,7 +28,8 @@ import { toTheEnd, type RunPace } from './toTheEnd';
 import { withWatch } from './watchInstead';
 import { excerpt } from '#explain/ways/excerpt';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
-import { otherEtcdOf, otherEtcdText } from './otherEtcd';
+import { otherEtcdOf } from './otherEtcd';
+import { planOfRequest } from './planOfRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { likelyPath, type Explanation } from '#explain/ways/model';
 
@@ -54,6 +57,10 @@ export interface Summary {
   readonly request: string;
   /** Up to three sentences. */
   readonly answer: string;
+  /** Only for a list of an API server. */
+  readonly plan?: CostPlan | undefined;
+  /** The sentences of `answer` that a drawing of `plan` does not show. */
+  readonly remarks?: readonly string[];
   /** Who serves the request on each version, if `answer` only assumes one, and they differ. */
   readonly otherVersions?: string | undefined;
   /** The part of the answer on what is read and sent, from its colon on; empty without a cost. */
@@ -109,13 +116,9 @@ export function summarize(subject: Subject): Summary {
   const failure = sent === undefined ? futureVersionText(plan, known) || tooLargeText(sampled) : '';
   const served = answerText({ explanation: withoutUnusedPages({ ...subject, basis }), plan, cost });
   const otherEtcd = otherEtcdOf(asked, facts);
-  const texts = [
-    customFieldText(plan, basis),
-    failure,
-    served,
-    otherEtcd && otherEtcdText(otherEtcd),
-  ];
-  const answer = texts.filter(Boolean).join(' ');
+  const warnings = [customFieldText(plan, basis), failure];
+  const otherEtcdNote = otherEtcd && otherEtcdText(otherEtcd);
+  const answer = [olderServerText(plan), ...warnings, served, otherEtcdNote].filter(Boolean).join(' ');
   const costs = costLines(plan, cost, sent?.bytes);
   if (isLoggedRange(asked))
     return {
@@ -150,6 +153,8 @@ export function summarize(subject: Subject): Summary {
   return {
     ...plain,
     answer: isSmall ? `${answer} ${SMALL_LIST}` : answer,
+    plan: planOfRequest(plan, cost, known),
+    remarks: [...warnings, otherEtcdNote ?? '', isSmall ? SMALL_LIST : ''].filter(Boolean),
     otherVersions: otherVersionsText(asked, facts, known),
     notes: [...notes, ...cacheFillNotes(plan, known)],
     work: servedWorkText(plan, cost),
@@ -173,6 +178,13 @@ export function summarize(subject: Subject): Summary {
 export function withoutUnusedPages({ explanation, asked, facts, basis }: Subject): Explanation {
   const { following, ...firstPage } = explanation;
   return following && asked && fitsOneResponse(asked, facts, basis.known) ? firstPage : explanation;
+}
+
+/** Says that the answer is another version's, if the server is older than any that we know. */
+function olderServerText({ asked, facts }: CostedPlan): string {
+  const { actualVersion, version, newerServer } = facts;
+  const isOlder = actualVersion !== undefined && newerServer === undefined;
+  return isOlder && !isKeyPrefix(asked.resource) ? nearestVersionText(actualVersion, version) : '';
 }
 
 /** Warns that a custom resource's own field may not be selectable. Empty if a run or a sample has selected by it. */

@@ -5,7 +5,10 @@ import { elideMiddle } from '#common/text/shorten';
 import { textWidth } from '#common/text/width';
 import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import { withoutWebTokens } from '#common/secrets/webTokens';
+import { drawPlan } from '#protocol/wording/planLines';
+import { planLead, planNote } from '#protocol/wording/planSentences';
 import type { CheaperWay } from '#explain/cost/model';
+import type { CostLine } from './costLines';
 import type { Summary } from './summary';
 
 export const MAX_SUMMARY_LINES = 20;
@@ -22,6 +25,8 @@ export interface SummaryLayout {
   readonly advice: string;
   /** Where the user finds what did not fit; empty if there is no such place. */
   readonly more: string;
+  /** The columns that a drawing of the plan may fill. Default: none, so that sentences stand for it. */
+  readonly drawingColumns?: number | undefined;
 }
 
 /** Lays out a summary: always the answer and the costs, then notes and cheaper ways as far as they fit. */
@@ -41,7 +46,7 @@ export function summaryLines(
       : cut(lines, Math.ceil((most * LINE_WIDTH) / width), width);
   };
 
-  const head = headLines(summary, advice, wrap);
+  const head = drawnHeadLines(summary, layout, wrap) ?? headLines(summary, advice, wrap);
   const notes = [...summary.notes.map((note) => `Note: ${note}`), ...summary.toTheEnd].map((text) =>
     wrap(text, '', MAX_PARAGRAPH_LINES),
   );
@@ -103,6 +108,35 @@ function headLines(summary: Summary, advice: string, wrap: Wrap): string[] {
       wrap(text, `  ${payer.padEnd(PAYER_WIDTH)}`, i === 0 ? MAX_PARAGRAPH_LINES : MAX_COST_LINES),
     ),
     ...(below === '' ? [] : wrap(below, '', MAX_PARAGRAPH_LINES)),
+  ];
+}
+
+/** The payers that a drawn plan shows. */
+const DRAWN_PAYERS: readonly CostLine['payer'][] = ['etcd', 'API server', 'Client'];
+
+/** The plan as a drawing, in place of the answer and its costs. Undefined if there is none, or it does not fit. */
+function drawnHeadLines(summary: Summary, layout: SummaryLayout, wrap: Wrap): string[] | undefined {
+  const { plan, remarks = [], request, costs, basis } = summary;
+  const { drawingColumns: columns = 0, advice } = layout;
+  const drawing = plan && drawPlan(plan, { columns, versionAdvice: 'set --kubernetes-version' });
+  if (plan === undefined || drawing === undefined) return undefined;
+
+  const paragraph = (...texts: (string | undefined)[]): string[] => {
+    const text = texts.filter(Boolean).join(' ');
+    return text === '' ? [] : wrap(text, '', MAX_ANSWER_LINES);
+  };
+
+  const server = plan.yours?.server ?? '';
+  const others = costs.filter(({ payer }) => !DRAWN_PAYERS.includes(payer));
+  return [
+    ...paragraph(planLead(plan)),
+    elideMiddle(withoutWebTokens(request), LINE_WIDTH),
+    '',
+    ...drawing,
+    '',
+    ...paragraph(planNote(plan)?.text, ...remarks),
+    ...others.flatMap(({ payer, text }) => wrap(`${payer} ${text}.`, '', MAX_COST_LINES)),
+    ...paragraph(server && `For ${server}.`, basis, advice),
   ];
 }
 

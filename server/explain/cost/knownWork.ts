@@ -54,7 +54,7 @@ function rangeWork(plan: CostedPlan, known: KnownObjects): KnownWork {
 
   const matches = matchesOf(plan, known, keyCounts[0] ?? 0);
   const work = {
-    ...countWork(plan, keyCounts, matches, known.startsAtToken === true),
+    ...countWork(plan, keyCounts, matches, known),
     isWorstCase: false,
   };
   if (plan.index !== undefined && !selectsByIndexAlone(plan)) {

@@ -16,6 +16,8 @@ export interface KnownObjects extends ResourceFacts {
   readonly matches?: Matches | undefined;
   /** The requests that a whole walk took. They show about how many objects match. */
   readonly pages?: number | undefined;
+  /** The client stopped after this many pages of a walk. Default: it reads all. */
+  readonly pagesRead?: number | undefined;
 }
 
 export type RequestKind =

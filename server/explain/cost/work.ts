@@ -4,6 +4,7 @@ import type { ServingWay } from '#protocol/costs/estimate';
 import { placementsToTry } from './readings';
 import { spanOf } from './figures';
 import type { Matches } from './estimateModel';
+import type { KnownObjects } from './model';
 import { doubling, simulatePages, type EstimatedRange } from './estimatePages';
 import { INTERNAL_PAGE, isWatch, type CostedPlan } from './plan';
 
@@ -19,6 +20,10 @@ export interface Work<T = number> {
 
 interface Counted extends Work {
   readonly isPartial?: boolean;
+}
+
+interface WalkedRange extends EstimatedRange {
+  readonly pagesRead: number;
 }
 
 interface Page extends Counted {
@@ -40,12 +45,12 @@ export function countWork(
   plan: CostedPlan,
   keyCounts: readonly number[],
   matches: Matches,
-  startsAtToken: boolean,
+  { startsAtToken = false, pagesRead = Infinity }: KnownObjects,
 ): WorkRange {
   const { limit } = plan;
   const all = keyCounts.flatMap((keys) =>
     placementsToTry({ keys, matches }, limit, plan.laterWay !== undefined).flatMap((placement) =>
-      casesOf(plan, { keys, placement, limit }, startsAtToken),
+      casesOf(plan, { keys, placement, limit, pagesRead }, startsAtToken),
     ),
   );
   const figure = (name: keyof Work): Figure => spanOf(all.map((work) => work[name]));
@@ -61,7 +66,7 @@ export function countWork(
 }
 
 /** Simulates a request's work for each position where it may start. The likely case comes first. */
-function casesOf(plan: CostedPlan, range: EstimatedRange, startsAtToken: boolean): Counted[] {
+function casesOf(plan: CostedPlan, range: WalkedRange, startsAtToken: boolean): Counted[] {
   const { way, laterWay, kind, list } = plan;
   if (isWatch(kind)) return [watchStart(plan, range)];
 
@@ -121,12 +126,12 @@ function readPage(plan: CostedPlan, way: ServingWay, range: EstimatedRange, from
 function walk(
   plan: CostedPlan,
   way: ServingWay,
-  range: EstimatedRange,
+  range: WalkedRange,
   before: Counted,
   start: number | undefined,
 ): Counted {
   let [sum, from] = [before, start];
-  while (from !== undefined) {
+  while (from !== undefined && sum.lists < range.pagesRead) {
     if (sum.lists >= MAX_PAGES) return { ...sum, isPartial: true };
 
     const page = readPage(plan, way, range, from);

@@ -2,7 +2,7 @@
 import { defaultGates } from '#engine/store/cache/versions/gates';
 import { isAtLeast, type KubernetesVersion } from '#engine/store/cache/versions/version';
 import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '#protocol/kubernetes';
-import type { VersionRange } from '#protocol/costs/serverWork';
+import type { VersionRange } from '#protocol/costs/costPlan';
 import type { ServerFacts } from './serverFacts';
 
 export interface VersionCase {

@@ -1,9 +1,13 @@
-/** Works out what a list costs the user's API server after it was answered, so that its rows and its watch need not wait. */
-import type { PageEnds } from '#engine/lists/pageEnds';
+/** Works out a list's cost plan after it was answered, so that its rows and its watch need not wait. */
+import { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
-import { addServed } from '#protocol/costs/addTotals';
-import { joinEtcdPages, type EtcdCost } from '#protocol/costs/etcdCost';
-import type { ListParams } from '#protocol/model';
+import { kindNames } from '#engine/lists/targets/kindNames';
+import type { ServedList } from '#explain/answer/planOfRun';
+import { addServed, addTotals } from '#protocol/costs/addTotals';
+import type { CostPlan } from '#protocol/costs/costPlan';
+import type { EtcdCost } from '#protocol/costs/etcdCost';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
+import type { ListParams, ListTotal } from '#protocol/model';
 import type { ServedTotal, WorkedOut } from '#protocol/costs/served';
 import { connectionFacts, servingFacts } from '../connectionFacts';
 import type { OpenConnection } from '../connections/openConnection';
@@ -11,11 +15,6 @@ import type { Services } from '../services';
 import type { ServerSettings } from '../settings';
 
 const KEPT_LISTS = 100;
-
-const INTERRUPTED: EtcdCost = {
-  lists: [],
-  summary: "etcd's pages are not worked out: an earlier page was interrupted, or is too old.",
-};
 
 interface FinishedList {
   readonly connection: OpenConnection;
@@ -26,15 +25,16 @@ interface FinishedList {
 
 /** A list with those that it continues. `prepared` is the first one's. */
 interface ServedRun extends Omit<FinishedList, 'workOutPages'> {
-  readonly workOut: () => Promise<WorkedOut[]>;
+  readonly workOut: () => Promise<ServedList[]>;
 }
 
 interface CostDeps extends Pick<Services, 'holder'> {
   readonly settings: Pick<ServerSettings, 'current'>;
 }
 
-/** A list that our own engine ran. */
+/** A list that our own engine ran, with those that it continues. */
 interface OwnRun extends Pick<FinishedList, 'connection' | 'prepared'> {
+  readonly total: ListTotal;
   readonly pageEnds: PageEnds;
 }
 
@@ -51,12 +51,24 @@ export class EtcdCosts {
 
   constructor(private readonly deps: CostDeps) {}
 
-  /** Keeps a list on etcd or a snapshot that succeeded. */
-  addOwn({ listId }: ListParams, run: OwnRun): void {
-    if (run.connection.closed.aborted) return;
+  /** Where a list collects the ends of its pages: after those of the run that it continues, if any. */
+  pageEndsFor({ position }: ListParams): PageEnds {
+    const before = position && this.ownRuns.get(position.listId);
+    return before?.pageEnds.continued() ?? new PageEnds();
+  }
 
-    run.connection.closed.addEventListener('abort', this.forget);
-    keep(this.ownRuns, listId, run);
+  /** Keeps a list on etcd or a snapshot that succeeded. */
+  addOwn({ listId, position, query }: ListParams, list: OwnRun): void {
+    if (list.connection.closed.aborted) return;
+
+    list.connection.closed.addEventListener('abort', this.forget);
+    const before = position && this.ownRuns.get(position.listId);
+
+    // Without the earlier pages, the cost of this one would pass for that of the whole run.
+    if (position && !before) return;
+
+    const total = addTotals(before?.total ?? null, list.total, query.limit);
+    keep(this.ownRuns, listId, { ...(before ?? list), total, pageEnds: list.pageEnds });
   }
 
   /** Keeps a list through an API server that succeeded. Sends nothing. */
@@ -70,47 +82,56 @@ export class EtcdCosts {
     if (position && !before) return;
 
     // In order, since a page begins where the last one was counted.
-    const inOrder = async (): Promise<WorkedOut[]> => {
+    const inOrder = async (): Promise<ServedList[]> => {
       const earlier = (await before?.workOut()) ?? [];
-      return [...earlier, await workOutPages(list.connection.closed)];
+      const workedOut = await workOutPages(list.connection.closed);
+      return [...earlier, { ...list.total, workedOut }];
     };
 
-    let lists: Promise<WorkedOut[]> | undefined;
+    let lists: Promise<ServedList[]> | undefined;
     const run = before ? { ...before, total: addServed(before.total, list.total) } : list;
     keep(this.runs, listId, { ...run, workOut: () => (lists ??= inOrder()) });
   }
 
-  /** The cost of the run up to the end of this list. Without a chart, the summary states the figures. */
+  /** The cost of the run up to the end of this list. It has no plan if an earlier page is lost. */
   async workOut(listId: string, hasChart = true): Promise<EtcdCost> {
     const ownRun = this.ownRuns.get(listId);
-    if (ownRun) return this.ofOwnRun(ownRun);
+    if (ownRun) return { lists: [], plan: await this.planOfOwnRun(ownRun) };
 
     const run = this.runs.get(listId);
-    if (run === undefined) return INTERRUPTED;
+    if (run === undefined) return { lists: [] };
 
     const working = run.workOut();
     this.idle = Promise.allSettled([this.idle, working]).then(() => undefined);
     const lists = await working;
-    const { whoServes } = await import('#explain/answer/whoServes');
-    const etcd = joinEtcdPages(lists);
+    const { lanesOfServedRun } = await import('#explain/answer/planOfRun');
     const { prepared, connection, total } = run;
 
     // The server's metrics may show that its cache is off. A ranking waits for them, but a chart does not.
     if (!hasChart) await connection.scrapedOrLate;
 
     const facts = servingFacts(connection, this.deps.settings.current);
-    const who = whoServes(prepared, facts, total, etcd, { why: lists[0]?.why, hasChart });
-    return { lists, ...who, isMetricsForbidden: connection.isMetricsForbidden };
+    const measured = measuredPlan({ total, state: 'done', kind: kindNames(prepared.target) });
+    return {
+      lists: lists.map(({ workedOut }) => workedOut),
+      plan: { ...measured, ...lanesOfServedRun(prepared, facts, { total, lists }) },
+      isMetricsForbidden: connection.isMetricsForbidden,
+    };
   }
 
-  private async ofOwnRun({ connection, prepared, pageEnds }: OwnRun): Promise<EtcdCost> {
-    const none = { lists: [], summary: '' };
-    if (connection.id.kind === 'demo') return none;
+  private async planOfOwnRun({ connection, prepared, total, pageEnds }: OwnRun): Promise<CostPlan> {
+    const { pages, bytes } = pageEnds;
+    const kind = kindNames(prepared.target);
+    const isDirect = prepared.target.kind === 'values';
+    const measured = measuredPlan({ total, state: 'done', pages, bytes, kind, isDirect });
+    if (connection.id.kind === 'demo' || isDirect) return measured;
 
     await this.deps.holder.describing;
-    const { costOnEtcd } = await import('#explain/answer/costOnEtcd');
+    const { serverOfOwnRun } = await import('#explain/answer/planOfRun');
     const facts = connectionFacts(this.deps.holder, this.deps.settings.current);
-    return { ...none, ...costOnEtcd(prepared, facts, pageEnds) };
+    const etcd = connection.requireEtcd('receipt').reader;
+    const yours = await serverOfOwnRun(prepared, facts, { pageEnds, etcd, signal: connection.closed });
+    return { ...measured, ...(yours && { yours }) };
   }
 }
 

@@ -8,7 +8,6 @@ import type { ListNotice } from '#engine/lists/notices';
 import { LargeObjects } from '#engine/notices/largeObjects';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { noticeText, type NoticeAdvice } from '#engine/notices/noticeText';
-import { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
 import { runList, type ListHandlers, type ListOutcome } from '#engine/lists/run';
 import type { TableColumns } from '#engine/kube/columns/tableColumns';
@@ -22,13 +21,14 @@ import { isServed } from '#protocol/costs/served';
 import type { OpenList } from '#engine/sources/source';
 import type { ListOptions, RequestRecord, TotalRecord } from '#engine/store/interfaces';
 import { requestToJson, totalToJson } from '#engine/store/receipt/receiptForm';
+import { kindNames } from '#engine/lists/targets/kindNames';
 import type { ListTarget } from '#engine/lists/targets/target';
 import { engineGates } from '../engineGates';
 import { cancelled, failureOf, isEtcdFailure, badRequest } from '../failures';
 import type { Services } from '../services';
 import { EtcdCosts } from './etcdCosts';
 import { withFoundIn } from './foundIn';
-import { kindNames, createCellReader, gridColumns, toRow, wideHeaders } from './rows';
+import { createCellReader, gridColumns, toRow, wideHeaders } from './rows';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import type { OpenConnection } from '../connections/openConnection';
 import { PausableClock } from './pausableClock';
@@ -171,12 +171,13 @@ async function list(
   const withStorage = needsColumns && connection.source.cannot.keys === undefined;
   const reportRows = rowReporter(progress, deps.clock);
   const startedAt = connection.clock.monotonic();
-  const pageEnds = new PageEnds();
+  const pageEnds = running.costs.pageEndsFor(params);
   const largeObjects = new LargeObjects(connection.source, prepared);
   let isStreaming = false;
   const handlers: ListHandlers = {
     notice,
     rows: (items) => {
+      pageEnds.addRows(items);
       largeObjects.add(items);
       const readCells = columns && createCellReader(columns, clock.now());
       const send = (): Promise<void> =>
@@ -233,7 +234,7 @@ async function list(
   // An API server hides its requests to etcd, so keep what `etcdList/etcdCost` needs to work them out.
   if (workOutPages && isServed(total) && !failure)
     running.costs.add(params, { connection, prepared, total, workOutPages });
-  else if (!failure) running.costs.addOwn(params, { connection, prepared, pageEnds });
+  else if (!failure) running.costs.addOwn(params, { connection, prepared, total, pageEnds });
   if (failure && isEtcdFailure(failure)) deps.log.warn(`etcdList/list: ${failure.sentence}`);
   const { emptyRoot } = outcome;
 

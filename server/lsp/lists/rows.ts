@@ -9,11 +9,10 @@ import { mayBeSecret } from '#engine/kube/print/secrets';
 import { findColumns } from '#engine/kube/columns/builtInColumns';
 import { parseLayout } from '#engine/kube/columns/resourceColumns';
 import type { RowCells, TableColumns } from '#engine/kube/columns/tableColumns';
-import type { ListRow, KindNames } from '#protocol/model';
+import type { ListRow } from '#protocol/model';
 import type { ListItem } from '#engine/store/interfaces';
 import { storageCells } from '#engine/lists/targets/storedForm';
-import { kindOf, type StoredValue, type ListTarget } from '#engine/lists/targets/target';
-import { pluralKind } from '#engine/kube/resources/pluralKind';
+import type { StoredValue, ListTarget } from '#engine/lists/targets/target';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /** The table cells of an object. */
@@ -104,12 +103,3 @@ function shownLabels(object: StoredObject, key: Uint8Array): ListRow['labels'] {
  * A resource's kind in the singular and plural, such as `Pod` and `Pods`. Undefined for a prefix, and
  * for a custom resource without a definition.
  */
-export function kindNames(
-  target: Pick<ListTarget, 'kind' | 'name' | 'groupResource' | 'objectKind'>,
-): KindNames | undefined {
-  if (target.kind !== 'objects') return undefined;
-
-  const one = kindOf(target);
-  if (one === '') return undefined;
-  return { one, many: pluralKind(one, target.groupResource.resource) };
-}

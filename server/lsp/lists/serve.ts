@@ -17,7 +17,7 @@ import { cancelled, failureOf } from '../failures';
 import type { Router } from '../router';
 import type { Notify } from '../services';
 import type { ListDeps } from './list';
-import { kindNames } from './rows';
+import { kindNames } from '#engine/lists/targets/kindNames';
 
 type ServeDeps = Pick<ListDeps, 'holder' | 'settings' | 'clock' | 'log' | 'metrics'>;
 

@@ -103,20 +103,29 @@ export type Lane = TypeOf<typeof Lane>;
 const YourServer = record({
   /** Such as `Kubernetes 1.34.3 (from context prod)`. Empty if nothing is known of its version. */
   server: text(),
-  /** Such as `1.34`. Absent if it is unknown. */
+  /** Such as `1.34`, or `1.32 or later`. Absent if it is unknown. */
   version: optional(text()),
+  /** We asked for the version, but got no answer. */
+  isVersionUnread: optional(flag),
+  /** The newest version among the cluster's API servers, if they differ. The lane is for the oldest. */
+  newestVersion: optional(text()),
   /** The nearest version that we know, if `version` is older or newer. The lane is for that one. */
   answersAs: optional(text()),
   /** What shows whether its watch cache is on. */
   settings: oneOf(['defaults', 'flags', 'counters']),
-  /** Why etcd serves the first page: the resource has no watch cache, or etcd is too old for one. */
-  whyEtcd: optional(oneOf(['noCache', 'oldEtcd'])),
+  /**
+   * Why etcd serves the list: the resource has no watch cache, or etcd is too old for one. With
+   * `unexpected`, the rules say that the cache serves it, but the counters show otherwise.
+   */
+  whyEtcd: optional(oneOf(['noCache', 'oldEtcd', 'unexpected'])),
   /** Its watch cache returns every match at once, as it does for `resourceVersion=0`. */
   ignoresLimit: optional(flag),
   /** With `ignoresLimit`, if our run stopped at the limit: the rows that this server would return. */
   rows: optional(Amount),
   /** The lane is for a custom resource, but an aggregated API may serve this one. */
   mayBeAggregated: optional(flag),
+  /** On a context: why the keys were not counted. The lane then lacks the figures that need them. */
+  uncounted: optional(record({ why: oneOf(WHY_NO_PAGES), message: optional(text()) })),
   lane: Lane,
 });
 export type YourServer = TypeOf<typeof YourServer>;
@@ -168,6 +177,12 @@ export function servedByOf(lane: Lane | undefined): ServedBy | undefined {
     cases.map((each) => (isKnown(each) ? each.work : each).servedBy),
   );
   return others.length === 0 ? only : undefined;
+}
+
+/** The address of the etcd that holds the listed resource, if that is not the one that we read. */
+export function otherEtcdIn(plan: CostPlan | undefined): string | undefined {
+  const lane = plan?.yours?.lane;
+  return lane?.is === 'unknown' && lane.why === 'otherEtcd' ? lane.message : undefined;
 }
 
 /** The likely value of one of a lane's figures. Undefined unless the lane is known and has it. */

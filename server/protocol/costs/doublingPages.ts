@@ -14,6 +14,10 @@ export function doublePageSize(limit: bigint): bigint {
   return doubled > MAX_PAGE_SIZE ? MAX_PAGE_SIZE : doubled;
 }
 
+/** Whether a page is larger than the one before it. */
+export const pagesGrow = (pages: readonly { readonly limit: number | bigint }[]): boolean =>
+  pages.some(({ limit }, i) => limit > (pages[i - 1]?.limit ?? limit));
+
 /** `MAX_PAGE_SIZE` and `doublePageSize` for estimates and charts, which count in numbers. */
 export const MAX_PAGE_KEYS = Number(MAX_PAGE_SIZE);
 export const nextPageKeys = (keys: number): number => Number(doublePageSize(BigInt(keys)));

@@ -12,7 +12,7 @@ export const EtcdCost = record({
   /** Absent in the runs that version 1.6.0 and earlier stored, and if an earlier page is lost. */
   plan: v.exactOptional(CostPlan),
   /** Who serves the run; empty if that is unknown. */
-  summary: text(),
+  summary: v.exactOptional(text()),
   /** etcd serves the whole run, as it does for Events. */
   isFromEtcd: v.exactOptional(flag),
   /** The objects that the watch cache scans, if it serves the run and their number is known. */
@@ -43,7 +43,7 @@ export function joinEtcdPages(lists?: readonly WorkedOut[]): EtcdPages | undefin
 }
 
 /** The summary, and why there are no pages. A list of one name needs no reason. */
-export function etcdCostText({ lists, summary }: EtcdCost): string {
+export function etcdCostText({ lists, summary = '' }: EtcdCost): string {
   const failed = lists.find(({ why }) => why !== undefined && why !== 'oneKey');
   return `${summary} ${failed ? whyNoPagesText(failed) : ''}`.trim();
 }

@@ -5,28 +5,13 @@ import { figureText, UNKNOWN } from '#common/text/figures';
 import { bytesText } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
-import type { ListTotal } from '../model';
-import { markedFigure, versionsText } from '../wording/serverWorkText';
-import { listCost } from './listCost';
-import { isServed } from './served';
-import type { ClusterWork, ServerWork } from './serverWork';
+import { versionsText } from '../wording/planFigures';
+import { isKnown, toFigure, type CostPlan, type Lane } from './costPlan';
+import { laneOn, rankedFigure, versionRangesOf, type FigureName } from './rankedFigure';
 
-/** What our own engine read. A figure is absent if it is unknown. */
-export type RunWork = Pick<ServerWork, 'keys' | 'scanned' | 'etcdRequests'>;
-
-export interface QueryCost {
-  /** Absent for a list that no API server could send. */
-  readonly cluster?: ClusterWork | undefined;
-  /** Absent for a run through an API server. */
-  readonly run?: RunWork | undefined;
-  readonly rows?: number;
-  /** The size of the replies that we received. */
-  readonly bytes?: number;
-  /** What an API server sent in place of whole objects. */
-  readonly form?: 'metadata' | 'table' | undefined;
-}
-
-export interface QueryCostRow extends QueryCost {
+export interface QueryCostRow {
+  /** Only a query that is done has one: a part would pass for the whole. */
+  readonly plan?: CostPlan | undefined;
   /** The request's line in its file, from 1. It identifies the row in a narrow editor. */
   readonly line: number;
   readonly label: string;
@@ -35,25 +20,30 @@ export interface QueryCostRow extends QueryCost {
   readonly state: 'done' | 'running' | 'failed' | 'stopped' | 'skipped' | 'not run';
 }
 
-/** What our own engine read for a list. Undefined if an API server ran it. */
-export function runWork(total: ListTotal): RunWork | undefined {
-  if (isServed(total)) return undefined;
-
-  // The receipt's `fetched` includes what our watch cache scanned.
-  if (total.servedBy === 'watchcache') return { keys: 0, scanned: total.fetched };
-
-  // The receipt then sums keys from etcd and scanned objects, which cannot be told apart.
-  if (total.servedBy === 'mixed') return {};
-  return { keys: total.fetched, etcdRequests: listCost(total).requests };
-}
-
 /** The resource without its API group. A key prefix stays whole. */
 export function resourceText({ resource = UNKNOWN }: QueryCostRow): string {
   return cellText(resource.includes('/') ? resource : resource.replace(/\..*/, ''));
 }
 
-/** The API server's work for a query. If its version is unknown, that of the newest versions. */
-export const newestWork = ({ cluster }: QueryCost): ServerWork => cluster?.cases.at(-1)?.work ?? {};
+export type LaneOf = (query: QueryCostRow) => Lane | undefined;
+
+/** The lane of the user's API server. If its version is unknown, that of the newest versions. */
+export const newestLane: LaneOf = ({ plan }) => laneOn(plan?.yours?.lane);
+
+/** The lane of our own run. Undefined on a context. */
+export const ownLane: LaneOf = ({ plan }) => (plan?.ran === 'uncached' ? plan.uncached : undefined);
+
+export function rowsOf({ plan }: QueryCostRow): number | undefined {
+  const rows = plan?.got.rows;
+  return rows === undefined ? undefined : toFigure(rows).likely;
+}
+
+/** The size of the replies that we received. */
+function bytesOf(query: QueryCostRow): number | undefined {
+  const own = ownLane(query);
+  const bytes = isKnown(own) ? own.work.bytes : query.plan?.got.bytes;
+  return bytes === undefined ? undefined : toFigure(bytes).likely;
+}
 
 const BAR_WIDTH = 6;
 const MAX_RESOURCE_LENGTH = 16;
@@ -64,22 +54,15 @@ interface Column {
   readonly isText?: boolean;
 }
 
-type WorkOf = (query: QueryCost) => ServerWork;
-
-function figureColumn(header: string, workOf: WorkOf, name: keyof RunWork): Column {
-  const cell = (query: QueryCost): string => {
-    const work = workOf(query);
-    return figureText(work[name], (figure) => markedFigure(work, figure));
-  };
-
-  return { header, cell };
+function figureColumn(header: string, laneOf: LaneOf, name: FigureName): Column {
+  return { header, cell: (query) => rankedFigure(laneOf(query), name)?.text ?? UNKNOWN };
 }
 
 /** Scans have a lighter bar, since a key from etcd costs far more than a scanned object. */
-function barColumn(queries: readonly QueryCost[], workOf: WorkOf, name: keyof RunWork): Column {
-  const figureOf = (query: QueryCost): number => workOf(query)[name] ?? 0;
+function barColumn(queries: readonly QueryCostRow[], laneOf: LaneOf, name: FigureName): Column {
+  const figureOf = (query: QueryCostRow): number => rankedFigure(laneOf(query), name)?.value ?? 0;
   const most = Math.max(1, ...queries.map(figureOf));
-  const cell = (query: QueryCost): string => {
+  const cell = (query: QueryCostRow): string => {
     const bar = barText(figureOf(query) / most, BAR_WIDTH);
     return name === 'scanned' ? bar.replaceAll('█', '░') : bar;
   };
@@ -89,14 +72,13 @@ function barColumn(queries: readonly QueryCost[], workOf: WorkOf, name: keyof Ru
 
 /** What matters most comes first: an editor beside the file shows about 60 columns. */
 function columnsOf(queries: readonly QueryCostRow[]): Column[] {
-  const hasServer = queries.some(({ cluster }) => cluster);
-  const hasRun = queries.some(({ run }) => run);
+  const hasServer = queries.some(({ plan }) => plan?.yours);
+  const hasRun = queries.some(ownLane);
   const areAllDone = queries.every(({ state }) => state === 'done');
-  const ofRun: WorkOf = ({ run }) => run ?? {};
-  const ranked = hasServer ? newestWork : ofRun;
-  const withBar = (header: string, workOf: WorkOf, name: keyof RunWork): Column[] => [
-    figureColumn(header, workOf, name),
-    barColumn(queries, workOf, name),
+  const ranked = hasServer ? newestLane : ownLane;
+  const withBar = (header: string, laneOf: LaneOf, name: FigureName): Column[] => [
+    figureColumn(header, laneOf, name),
+    barColumn(queries, laneOf, name),
   ];
   const resource = (query: QueryCostRow) => truncate(resourceText(query), MAX_RESOURCE_LENGTH);
 
@@ -107,12 +89,12 @@ function columnsOf(queries: readonly QueryCostRow[]): Column[] {
     ...withBar('KEYS', ranked, 'keys'),
     ...withBar('SCANNED', ranked, 'scanned'),
   ];
-  if (hasServer && hasRun) columns.push(...withBar('THIS RUN', ofRun, 'keys'));
+  if (hasServer && hasRun) columns.push(...withBar('THIS RUN', ownLane, 'keys'));
   return [
     ...columns,
-    { header: 'ROWS', cell: ({ rows }) => figureText(rows) },
-    figureColumn('REQUESTS', hasRun ? ofRun : newestWork, 'etcdRequests'),
-    { header: 'BYTES', cell: ({ bytes }) => figureText(bytes, bytesText) },
+    { header: 'ROWS', cell: (query) => figureText(rowsOf(query)) },
+    figureColumn('REQUESTS', hasRun ? ownLane : newestLane, 'requests'),
+    { header: 'BYTES', cell: (query) => figureText(bytesOf(query), bytesText) },
     { header: 'QUERY', cell: ({ label }) => cellText(label), isText: true },
   ];
 }
@@ -122,16 +104,15 @@ const FORM_NAMES = { metadata: 'metadata', table: 'tables', objects: 'whole obje
 /** Says whose figures the columns with these headers have. */
 function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]): string[] {
   const has = (header: string): boolean => headers.includes(header);
-  const marks = `~ worked out · ${UNKNOWN} no figure`;
-  const cases = queries.find(({ cluster }) => cluster)?.cluster?.cases;
-  if (cases === undefined) {
+  const marks = `~ estimated · ${UNKNOWN} no figure`;
+  if (!queries.some(({ plan }) => plan?.yours)) {
     const ofEtcd = note(['KEYS', 'REQUESTS'].filter(has).join(' and '), 'etcd');
     return [joined([ofEtcd, has('SCANNED') ? 'SCANNED: watch cache' : '']), marks];
   }
 
-  const { versions } = cases.at(-1) ?? {};
+  const versions = queries.flatMap(({ plan }) => versionRangesOf(plan?.yours?.lane)).at(-1);
   const server = `Your API server${versions?.from ? ` ${versionsText(versions)}` : ''}`;
-  const hasRun = queries.some(({ run }) => run);
+  const hasRun = queries.some(ownLane);
   const work = [];
   if (has('KEYS'))
     work.push(has('REQUESTS') && !hasRun ? 'KEYS in REQUESTS to etcd' : 'KEYS from etcd');
@@ -144,8 +125,8 @@ function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]):
     return [ofServer, note('Our run on etcd', [keys, ours].filter(Boolean).join(', ')), marks];
   }
 
-  const sent = queries.filter(({ bytes }) => bytes !== undefined);
-  const forms = new Set(sent.map(({ form }) => FORM_NAMES[form ?? 'objects']));
+  const sent = queries.filter((query) => bytesOf(query) !== undefined);
+  const forms = new Set(sent.map(({ plan }) => FORM_NAMES[plan?.got.form ?? 'objects']));
   const ofBytes = has('BYTES') ? `BYTES: ${[...forms].join(' or ')}, as JSON` : '';
   return [ofServer, joined([ofBytes, marks])];
 }

@@ -1,10 +1,10 @@
 /** Names the queries of a file that cost the user's API server most, in the editor and in the terminal. */
 import { counted, thousands } from '#common/text/numbers';
-import { joinAlikeCases, markedFigure, versionsText } from '../wording/serverWorkText';
-import { newestWork, resourceText, type QueryCostRow } from './queryCosts';
-import type { ClusterWork, ServerWork } from './serverWork';
-
-type WorkOf = (query: QueryCostRow) => ServerWork;
+import { joinAlikeCases, versionsText } from '../wording/planFigures';
+import { nearestVersionText } from '../wording/planSentences';
+import { casesOf, isKnown, otherEtcdIn, type Lane, type VersionRange, type YourServer } from './costPlan';
+import { newestLane, ownLane, resourceText, rowsOf, type LaneOf, type QueryCostRow } from './queryCosts';
+import { laneOn, rankedFigure, versionRangesOf } from './rankedFigure';
 
 export interface LeadingLine {
   readonly text: string;
@@ -14,8 +14,6 @@ export interface LeadingLine {
 
 const plain = (texts: readonly string[]): LeadingLine[] => texts.map((text) => ({ text }));
 
-const ofRun: WorkOf = ({ run }) => run ?? {};
-
 /**
  * Names the server, the query with the most keys, the one with the most scans, and those that were not
  * compared. `versionOption` is the setting or flag by which the user sets the Kubernetes version.
@@ -24,67 +22,64 @@ export function queryCostLeaders(
   queries: readonly QueryCostRow[],
   versionOption: string,
 ): LeadingLine[] {
-  const clusters = queries.flatMap(({ cluster }) => cluster ?? []);
-  if (clusters.length === 0)
-    return [
-      ...leaders(queries, ofRun),
-      ...plain(notComparedLines(queries, (query) => [ofRun(query)])),
-    ];
+  const servers = queries.flatMap(({ plan }) => plan?.yours ?? []);
+  if (servers.length === 0)
+    return [...leaders(queries, ownLane), ...plain(notComparedLines(queries, ownLane))];
 
-  const cases = clusters.find((cluster) => cluster.cases.length > 1)?.cases;
-  const ours = queries.filter(({ cluster, run }) => run && !cluster);
-  const worksOf = (query: QueryCostRow): ServerWork[] =>
-    query.cluster?.cases.map(({ work }) => work) ?? [ofRun(query)];
-  const here = queries.filter(({ cluster }) => cluster?.otherEtcd === undefined);
+  const ranges = servers.map(({ lane }) => versionRangesOf(lane)).find((each) => each.length > 0);
+  const { version = '', answersAs } = servers[0] ?? {};
+  const ours = queries.filter(({ plan }) => plan?.yours === undefined);
+  const laneOf: LaneOf = (query) => query.plan?.yours?.lane ?? ownLane(query);
+  const here = queries.filter((query) => otherEtcdIn(query.plan) === undefined);
   return [
-    ...plain(serverLines(clusters, cases !== undefined, versionOption)),
-    ...(cases ? leadersByVersion(here, cases) : leaders(here, newestWork)),
+    ...plain(answersAs === undefined ? [] : [nearestVersionText(version, answersAs)]),
+    ...plain(serverLines(servers, ranges !== undefined, versionOption)),
+    ...(ranges ? leadersByVersion(here, ranges) : leaders(here, newestLane)),
     ...plain(revisionLines(queries)),
-    ...leaderLines('Most keys without an API server', ours, ofRun, 'keys'),
+    ...leaderLines('Most keys without an API server', ours, ownLane, 'keys'),
     ...plain(otherEtcdLines(queries)),
-    ...plain(notComparedLines(here, worksOf)),
+    ...plain(notComparedLines(here, laneOf)),
   ];
 }
 
 function serverLines(
-  clusters: readonly ClusterWork[],
+  servers: readonly YourServer[],
   hasCases: boolean,
   versionOption: string,
 ): string[] {
-  const server = clusters[0]?.server ?? '';
+  const server = servers[0]?.server ?? '';
   if (hasCases && server === '')
     return [`Your Kubernetes version is unknown: set ${versionOption}`];
   if (hasCases) return [`For ${server}; to choose one, set ${versionOption}`];
 
-  const bases = new Set(clusters.map(({ basis }) => BASES[basis]));
+  const bases = new Set(servers.map(({ settings }) => BASES[settings]));
   return [`For ${server || 'your API server'}, ${[...bases].join(' or ')}:`];
 }
 
-const BASES: Readonly<Record<ClusterWork['basis'], string>> = {
+const BASES: Readonly<Record<YourServer['settings'], string>> = {
   counters: 'by its counters',
   flags: 'with its flags',
   defaults: 'with default settings',
 };
 
-function leaders(queries: readonly QueryCostRow[], workOf: WorkOf): LeadingLine[] {
+function leaders(queries: readonly QueryCostRow[], laneOf: LaneOf): LeadingLine[] {
   const lines = [
-    ...leaderLines('Most keys from etcd', queries, workOf, 'keys'),
-    ...leaderLines('Most scanned', queries, workOf, 'scanned'),
+    ...leaderLines('Most keys from etcd', queries, laneOf, 'keys'),
+    ...leaderLines('Most scanned', queries, laneOf, 'scanned'),
   ];
-  const areAllEmpty = lines.length === 0 && queries.map(workOf).some(hasFigure);
+  const areAllEmpty = lines.length === 0 && queries.map(laneOf).some(hasFigure);
   return areAllEmpty ? [{ text: 'The compared queries read no keys and scanned nothing.' }] : lines;
 }
 
 /** The leader in keys for each range of versions that has its own, and the leader in scans for the newest. */
 function leadersByVersion(
   queries: readonly QueryCostRow[],
-  cases: ClusterWork['cases'],
+  ranges: readonly VersionRange[],
 ): LeadingLine[] {
-  const worded = cases.map(({ versions }, index) => {
-    // A query with counters has one case, which holds for any version.
-    const workOf: WorkOf = (query) => query.cluster?.cases[index]?.work ?? newestWork(query);
-    const leader = leaderText(queries, workOf, 'keys');
-    const withoutLeader = queries.map(workOf).some(hasFigure) ? 'none' : 'unknown';
+  const worded = ranges.map((versions) => {
+    const laneOf: LaneOf = ({ plan }) => laneOn(plan?.yours?.lane, versions);
+    const leader = leaderText(queries, laneOf, 'keys');
+    const withoutLeader = queries.map(laneOf).some(hasFigure) ? 'none' : 'unknown';
     const lines = leader.length > 0 ? leader : plain([withoutLeader]);
     return { versions, lines, text: lines.map(({ text }) => text).join('\n') };
   });
@@ -92,8 +87,8 @@ function leadersByVersion(
     const lines = worded.find((each) => each.text === text)?.lines ?? [];
     return withTitle(`Most keys ${versionsText(versions)}`, lines);
   });
-  const newest = versionsText(cases.at(-1)?.versions ?? {});
-  return [...mostKeys, ...leaderLines(`Most scanned ${newest}`, queries, newestWork, 'scanned')];
+  const newest = versionsText(ranges.at(-1) ?? {});
+  return [...mostKeys, ...leaderLines(`Most scanned ${newest}`, queries, newestLane, 'scanned')];
 }
 
 function leaderLines(title: string, ...ranking: Parameters<typeof leaderText>): LeadingLine[] {
@@ -104,43 +99,64 @@ function withTitle(title: string, [first, ...tied]: readonly LeadingLine[]): Lea
   return first === undefined ? [] : [{ ...first, text: `${title}: ${first.text}` }, ...tied];
 }
 
-/** Names the first query with the largest figure, if that is above 0, and in a second line any that tie with it. */
+/**
+ * Names the first query with the largest known figure, if that is above 0. Further lines name those
+ * that tie with it, and those whose figure is uncertain and could be larger.
+ */
 function leaderText(
   queries: readonly QueryCostRow[],
-  workOf: WorkOf,
+  laneOf: LaneOf,
   name: 'keys' | 'scanned',
 ): LeadingLine[] {
-  const figureOf = (query: QueryCostRow): number => workOf(query)[name] ?? 0;
-  const most = Math.max(1, ...queries.map(figureOf));
-  const [first, ...tied] = queries.filter((query) => figureOf(query) === most);
-  if (first === undefined) return [];
+  const ranked = queries.flatMap((query) => {
+    const figure = rankedFigure(laneOf(query), name);
+    if (figure === undefined) return [];
+    return { ...figure, query, named: `line ${query.line}, ${resourceText(query)}, ${figure.text}` };
+  });
+  const largest = Math.max(0, ...ranked.map(({ value = 0 }) => value));
+  const [first, ...tied] = ranked.filter(({ value }) => value === largest && largest > 0);
+  const [rival, ...rivals] = ranked
+    .filter(({ value, most }) => value === undefined && most > largest)
+    .toSorted((a, b) => b.most - a.most);
+  if (first === undefined && rival === undefined) return [];
 
-  const forRows = name === 'keys' ? ` for ${counted(first.rows ?? 0, 'row')}` : '';
-  const figure = markedFigure(workOf(first), most);
-  const text = `line ${first.line}, ${resourceText(first)}, ${figure}${forRows}`;
-  const lines: LeadingLine[] = [{ text, leader: first }];
-  if (tied.length > 0) lines.push({ text: `  Tied with ${linesText(tied)}` });
+  const lines: LeadingLine[] = [];
+  if (first === undefined) {
+    lines.push({ text: 'none for certain' });
+  } else {
+    const forRows = name === 'keys' ? ` for ${counted(rowsOf(first.query) ?? 0, 'row')}` : '';
+    lines.push({ text: first.named + forRows, leader: first.query });
+  }
+
+  const queriesOf = (some: typeof ranked): QueryCostRow[] => some.map(({ query }) => query);
+  if (tied.length > 0) lines.push({ text: `  Tied with ${linesText(queriesOf(tied))}` });
+  if (rival) lines.push({ text: `  Could lead: ${rival.named}` });
+  if (rivals.length > 0) lines.push({ text: `  So could ${linesText(queriesOf(rivals))}` });
   return lines;
 }
 
 /** Only the server knows which revisions its watch cache still has, so the ranking states that condition. */
 function revisionLines(queries: readonly QueryCostRow[]): string[] {
-  const open = queries.filter((query) => newestWork(query).dependsOnRevision);
+  const open = queries.filter((query) => newestLane(query)?.is === 'eitherOr');
   if (open.length === 0) return [];
   return [`etcd serves pages whose revision the cache lacks: ${linesText(open)}`];
 }
 
 function otherEtcdLines(queries: readonly QueryCostRow[]): string[] {
-  const addresses = new Set(queries.flatMap(({ cluster }) => cluster?.otherEtcd ?? []));
+  const addresses = new Set(queries.flatMap((query) => otherEtcdIn(query.plan) ?? []));
   return [...addresses].map((address) => {
-    const there = queries.filter(({ cluster }) => cluster?.otherEtcd === address);
+    const there = queries.filter((query) => otherEtcdIn(query.plan) === address);
     return `In another etcd (${address}), so not compared: ${linesText(there)}`;
   });
 }
 
 /** 0 keys alone say that a watch cache answered, but not what it scanned. */
-const hasFigure = ({ keys, scanned, etcdRequests }: ServerWork): boolean =>
-  keys !== undefined && (keys > 0 || scanned !== undefined || Boolean(etcdRequests));
+function hasFigure(lane: Lane | undefined): boolean {
+  if (lane === undefined) return false;
+  return casesOf(lane).every(
+    (each) => isKnown(each) && (each.work.servedBy !== 'cache' || each.work.scanned !== undefined),
+  );
+}
 
 const NOT_COMPARED: readonly (readonly [QueryCostRow['state'], string])[] = [
   ['failed', 'Failed'],
@@ -150,11 +166,8 @@ const NOT_COMPARED: readonly (readonly [QueryCostRow['state'], string])[] = [
   ['done', 'No figure'],
 ];
 
-function notComparedLines(
-  queries: readonly QueryCostRow[],
-  worksOf: (query: QueryCostRow) => ServerWork[],
-): string[] {
-  const notCompared = queries.filter((query) => !worksOf(query).every(hasFigure));
+function notComparedLines(queries: readonly QueryCostRow[], laneOf: LaneOf): string[] {
+  const notCompared = queries.filter((query) => !hasFigure(laneOf(query)));
   return NOT_COMPARED.flatMap(([state, title]) => {
     const found = notCompared.filter((query) => query.state === state);
     return found.length === 0 ? [] : `${title}, so not compared: ${linesText(found)}`;

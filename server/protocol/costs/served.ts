@@ -83,6 +83,11 @@ export const WorkedOut = record({
   why: v.exactOptional(WhyNoPages),
   /** The error's message: with `failed`, and with `otherServer` if the definition could not be read. */
   message: v.exactOptional(text()),
+  /** For several pages with a selector: the keys that the first evaluates. The cache may have served it. */
+  firstPageKeys: v.exactOptional(number),
+  /** By the server's clock, in milliseconds: the last write that a row shows, and the last reply. */
+  writtenAt: v.exactOptional(number),
+  repliedAt: v.exactOptional(number),
   /** Our own requests for one row each: at most two. */
   ownRequests: listOf(ServedPage, 2),
 });

@@ -20,6 +20,8 @@ export interface ListFacts {
   readonly bytes: number;
   /** Leaves out the figures that add little to the others. */
   readonly isBrief?: boolean;
+  /** A drawn plan has the keys, requests, bytes and time. */
+  readonly isDrawn?: boolean;
 }
 
 const SERVED_BY = { watchcache: 'from the watch cache', mixed: 'partly from the watch cache' };
@@ -27,7 +29,7 @@ const SERVED_BY = { watchcache: 'from the watch cache', mixed: 'partly from the 
 /** Words the totals of a list on etcd. `emphasize` gets the counts. */
 export function receiptLines(
   total: TotalEntry,
-  { limit, lists, bytes, isBrief = false }: ListFacts,
+  { limit, lists, bytes, isBrief = false, isDrawn = false }: ListFacts,
   emphasize = (text: string): string => text,
 ): string[] {
   const { requests, durationMs } = listCost(total);
@@ -50,9 +52,10 @@ export function receiptLines(
     if (!isBrief && total.counted) figures.push(`${counted(total.counted, 'key')} counted`);
   }
 
-  figures.push(bytesText(bytes), duration(durationMs), revisionText(total) || 'no revision');
+  const revision = revisionText(total) || 'no revision';
+  figures.push(bytesText(bytes), duration(durationMs), revision);
   if (total.streamed) figures.push('streamed');
-  lines.push(joined(figures));
+  lines.push(isBrief && isDrawn ? revision : joined(figures));
 
   const ownReads = isBrief && !total.samples ? '' : describeOwnReads(total);
   if (ownReads !== '') lines.push(`not counted: ${ownReads}`);
@@ -65,8 +68,8 @@ export function receiptLines(
   return lines;
 }
 
-/** The totals of a list through an API server: its counters, and what we measured. */
-export function servedLines(total: ServedTotal, form?: ServedPage['form']): string[] {
+/** The totals of a list through an API server: its counters, and what we measured unless a drawn plan has that. */
+export function servedLines(total: ServedTotal, form?: ServedPage['form'], isDrawn = false): string[] {
   const { etcd, watchCache, otherLists = 0 } = total.counts ?? {};
   const lines: string[] = [];
   if (etcd) {
@@ -78,6 +81,8 @@ export function servedLines(total: ServedTotal, form?: ServedPage['form']): stri
   if (otherLists > 0) {
     lines.push(`includes ${counted(otherLists, 'other list')} that ran at the same time`);
   }
+
+  if (isDrawn) return [...lines, revisionText(total)];
 
   const measured = [
     `${counted(total.requests, 'request')} to the API server`,

@@ -36,6 +36,19 @@ export function amountOf(amount: Amount, { one, many }: Noun): string {
   return `${text} ${/^~?1$/.test(text) ? one : many}`;
 }
 
+/** `0 or 12,700`. More than two values would not fit an arrow, so they become a range. */
+export function alternatives(amounts: readonly Amount[]): string {
+  const texts = [...new Set(amounts.map(amountText))];
+  return texts.length <= 2 ? texts.join(' or ') : rangeOver(amounts);
+}
+
+export function rangeOver(amounts: readonly Amount[]): string {
+  const figures = amounts.map(toFigure);
+  const low = Math.min(...figures.map((figure) => figure.low));
+  const high = Math.max(...figures.map((figure) => figure.high));
+  return amountText({ likely: high, low, high, doubt: 'wide' });
+}
+
 /** `463.3 kB`, or for an estimate `~460 kB`. */
 export function sizeOf(bytes: Amount): string {
   if (typeof bytes === 'number') return bytesText(bytes);

@@ -6,7 +6,6 @@ import {
   likelyOf,
   servedByOf,
   toFigure,
-  type Amount,
   type CostPlan,
   type EitherOrLane,
   type KnownLane,
@@ -14,7 +13,7 @@ import {
   type UnknownLane,
   type YourServer,
 } from '../costs/costPlan';
-import { amountOf, amountText, KEYS, nounFor, rowNoun, sizeOf, versionsText } from './planFigures';
+import { alternatives, amountOf, amountText, isWide, KEYS, nounFor, rangeOver, rowNoun, sizeOf, versionsText } from './planFigures';
 import { uncachedSentence, yourSentence } from './planSentences';
 
 /** What a server does, in three parts, so that the figure can be bold: `scans `, `3,035`, ` in cache`. */
@@ -118,17 +117,6 @@ export function keysLabel(plan: CostPlan, lane: Lane): string {
   return `${amountText(least)} or ${open.reads ? unknownKeys(plan, open) : 'more keys'}`;
 }
 
-/** `0 or 12,700`. More than two values would not fit an arrow, so they become a range. */
-function alternatives(amounts: readonly Amount[]): string {
-  const texts = [...new Set(amounts.map(amountText))];
-  if (texts.length <= 2) return texts.join(' or ');
-
-  const figures = amounts.map(toFigure);
-  const low = Math.min(...figures.map((figure) => figure.low));
-  const high = Math.max(...figures.map((figure) => figure.high));
-  return amountText({ likely: high, low, high, doubt: 'wide' });
-}
-
 function unknownKeys(plan: CostPlan, { why, reads }: UnknownLane): string {
   const { many } = rowNoun(plan);
   if (why === 'pending') return '…';
@@ -171,7 +159,7 @@ function yourDetails(plan: CostPlan, { lane, settings }: YourServer): string[] {
 }
 
 function conditionLabel({ got }: CostPlan, { on, cases }: EitherOrLane, settings: string): string {
-  if (on === 'keptRevision') return '0 if the revision is cached';
+  if (on === 'keptRevision') return 'depends on its cache';
 
   if (on === 'recentWrite') {
     if (typeof got.pages !== 'number') return 'for later pages';
@@ -213,8 +201,9 @@ function scanLabel(verb: string, lane: Lane): WorkLabel {
   const scans = cases.flatMap((each) => (isKnown(each) ? (each.work.scanned ?? []) : []));
   if (scans.length < cases.length) return { before: `${verb} its cache` };
 
-  const figure = alternatives(scans);
-  return { before: `${verb} `, figure, after: figure.includes(' ') ? '' : ' in cache' };
+  // Beside a range, a second value would read as a part of it.
+  const figure = scans.map(toFigure).some(isWide) ? rangeOver(scans) : alternatives(scans);
+  return { before: `${verb} `, figure, after: figure.includes(' or ') ? '' : ' in cache' };
 }
 
 function ownWork({ isDirect }: CostPlan, lane: Lane): WorkLabel {

@@ -1,5 +1,6 @@
 /** A cost plan in words: one sentence for each lane, and its note. */
 import {
+  casesOf,
   isKnown,
   servedByOf,
   toFigure,
@@ -11,7 +12,7 @@ import {
   type YourServer,
 } from '../costs/costPlan';
 import { amountOf, joinAlikeCases, KEYS, nounFor, rowNoun, versionsText } from './planFigures';
-import { whyUncountedText } from './workedOutText';
+import { whyNoPagesText } from './workedOutText';
 
 interface Verbs {
   readonly read: string;
@@ -105,7 +106,7 @@ function unknownKeysText(plan: CostPlan, { reads }: UnknownLane): string {
 function whyEtcdText(plan: CostPlan, { whyEtcd }: YourServer): string {
   if (whyEtcd === 'oldEtcd')
     return ', since etcd is too old for its watch cache to serve this list';
-  if (whyEtcd === undefined) return '';
+  if (whyEtcd !== 'noCache') return '';
   return `, since it has no watch cache for ${plan.kind?.many ?? 'this resource'}`;
 }
 
@@ -131,14 +132,21 @@ function casesText(plan: CostPlan, { on, cases }: EitherOrLane, verbs: Verbs): s
   return clauses.join('; ');
 }
 
-/** Comes before the plan, if its answer is for another version than the server's. Otherwise empty. */
+/** Comes before the plan, if its answer may not be for the server's own version. Otherwise empty. */
 export function planLead({ yours }: CostPlan): string {
-  if (yours?.answersAs === undefined || yours.lane.is === 'measured') return '';
-  return nearestVersionText(yours.version ?? '', yours.answersAs);
+  if (yours === undefined || yours.lane.is === 'measured') return '';
+
+  const { version = '', answersAs, newestVersion, isVersionUnread } = yours;
+  if (answersAs !== undefined) return nearestVersionText(version, answersAs);
+  if (newestVersion !== undefined)
+    return `Your API servers differ, from ${version} to ${newestVersion}. This answer is for the oldest.`;
+  return isVersionUnread ? "The server's version could not be read." : '';
 }
 
 export const nearestVersionText = (actual: string, nearest: string): string =>
   `This answer is for Kubernetes ${nearest}, the nearest version to ${actual} that we know.`;
+
+export const NOT_IF_AGGREGATED = 'That holds for a custom resource, not for an aggregated API.';
 
 export interface PlanNote {
   readonly text: string;
@@ -157,18 +165,24 @@ export function planNote(plan: CostPlan): PlanNote | undefined {
   if (yours.ignoresLimit)
     return { text: 'With resourceVersion=0, its watch cache ignores the limit.' };
 
+  if (yours.uncounted) return { text: whyNoPagesText(yours.uncounted) };
+
   if (lane.is === 'eitherOr' && lane.on !== 'version') {
     const condition = lane.on === 'recentWrite' ? recentWriteText(plan) : IF_KEPT;
-    const text = `0 ${condition}${settings === 'defaults' ? ', by default' : ''}.`;
+    const [ifKept] = casesOf(lane).filter(isKnown);
+    const keys = ifKept ? amountOf(ifKept.work.keys, KEYS) : 'Fewer keys';
+    const text = `${keys} ${condition}${settings === 'defaults' ? ', by default' : ''}.`;
     return { text, offersCounters: ran === 'yours', isInSentence: true };
   }
 
   const reason = lane.is === 'unknown' ? reasonText(lane) : '';
   if (reason !== '') return { text: reason };
   if (yours.mayBeAggregated)
-    return { text: 'That holds for a custom resource, not for an aggregated API.' };
+    return { text: NOT_IF_AGGREGATED };
   if (yours.whyEtcd === 'oldEtcd')
     return { text: 'Its watch cache serves such lists only with etcd 3.4.31, 3.5.13 or later.' };
+  if (yours.whyEtcd === 'unexpected')
+    return { text: 'Its watch cache may be off, or etcd older than 3.4.31 or 3.5.13.' };
   return undefined;
 }
 
@@ -187,7 +201,7 @@ function reasonText({ why, message }: UnknownLane): string {
     case 'otherServer':
       return message ?? '';
     default:
-      return whyUncountedText(why, message);
+      return whyNoPagesText({ why, ...(message && { message }) });
   }
 }
 

@@ -18,18 +18,12 @@ const WHY: Readonly<Record<Exclude<WhyNoPages, 'otherServer'>, string>> = {
   impossibleCount: "the server's count of objects cannot be true",
 };
 
-/** Says why etcd's pages are not worked out. Empty if they are, or if the summary says that another server answers. */
-export function whyNoPagesText({ why, message }: WorkedOut): string {
+/** Says why etcd's pages are not worked out. Empty if they are, or if another server answers. */
+export function whyNoPagesText({ why, message }: Pick<WorkedOut, 'why' | 'message'>): string {
   if (why === undefined || why === 'otherServer') return '';
 
   const detail = message === undefined ? '' : ` (${message.replace(/\.$/, '')})`;
   return `etcd's pages are not worked out: ${WHY[why]}${detail}.`;
-}
-
-/** Says why a list's keys could not be counted. */
-export function whyUncountedText(why: keyof typeof WHY, message: string | undefined): string {
-  const detail = message === undefined ? '' : ` (${message.replace(/\.$/, '')})`;
-  return `The keys are not counted: ${WHY[why]}${detail}.`;
 }
 
 /** `2 one-row requests of our own (2.1 kB)`; empty if we sent none. */

@@ -2,7 +2,8 @@
 import { appliedFilters } from '#common/text/listFilters';
 import { counted, thousands } from '#common/text/numbers';
 import { joinEtcdPages } from '#protocol/costs/etcdCost';
-import { runWork } from '#protocol/costs/queryCosts';
+import { likelyOf } from '#protocol/costs/costPlan';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed, type ServedTotal } from '#protocol/costs/served';
 import { countedWork } from '#protocol/costs/serverWork';
 import { wholeEtcdCost, type Run } from './run';
@@ -22,7 +23,11 @@ export interface HeadlineWork {
 export function headlineWork(run: Run): HeadlineWork {
   const { total } = run;
   if (!total) return {};
-  return isServed(total) ? servedWork(run, total) : (runWork(total) ?? {});
+  if (isServed(total)) return servedWork(run, total);
+
+  const lane = measuredPlan({ total, state: 'done' }).uncached;
+  const etcdRequests = likelyOf(lane, 'requests');
+  return { keys: likelyOf(lane, 'keys'), scanned: likelyOf(lane, 'scanned'), etcdRequests };
 }
 
 /** Prefers the server's counters to worked-out figures. */

@@ -16,6 +16,7 @@ import { textAt } from '#engine/lists/targets/jsonFields';
 import { getJson, isGet, requestPath } from './apiPath';
 import { StatusError } from './client/errors';
 import type { GetOptions, GetPath } from './client/kubectl';
+import { lastWriteOf, laterTime } from './lastWrite';
 import { isShortPage, readPageEnd, refuseTokenRing } from './pageEnd';
 import { isTable, replyForm, requireItems, requireObject, tableItems } from './replyForms';
 import { resourceVersionOf, servedItem } from './servedItem';
@@ -47,7 +48,11 @@ export class ApiServerStore implements PageStore<StoredValue> {
   /** What the last reply had in place of whole objects. */
   form: ServedPage['form'];
   requests = 0;
+  firstEnd: PageEnd | undefined;
   end: PageEnd | undefined;
+  /** The last write that a row shows, and the `Date` of the last reply. Each is empty if it is unknown. */
+  writtenAt = '';
+  repliedAt = '';
   hasShortPage = false;
   /** Set it for a list of metadata, which some proxies refuse with 400. */
   mayAskForWhole = false;
@@ -102,9 +107,16 @@ export class ApiServerStore implements PageStore<StoredValue> {
     // The rows of a table may have another order, as those of FlowSchemas do.
     if (isTable(reply)) keys.sort(compareBytes);
     this.end = { ...position, rows: items.length, allRows, lastKey: keys.at(-1) };
+    this.firstEnd ??= this.end;
+    if (limit > 0n) this.noteWrites(items);
     const ignoresShard =
       Boolean(request.shardSelector) && textAt(reply, 'metadata', 'shardInfo', 'selector') === '';
     return { ...EMPTY_PAGE, ...position, ignoresShard, items: onItems === undefined ? items : [] };
+  }
+
+  private noteWrites(items: Page['items']): void {
+    const times = items.map(({ object }) => lastWriteOf(object.object?.members ?? null));
+    this.writtenAt = times.reduce(laterTime, this.writtenAt);
   }
 
   /** Undefined for a table that cannot be used. */
@@ -191,7 +203,11 @@ export class MeasuredStore implements PageStore<StoredValue> {
       },
     );
     let expected: number | undefined;
-    const onReply = (size: number | undefined): void => void (expected = size);
+    const onReply = (size: number | undefined, date = ''): void => {
+      expected = size;
+      this.served.repliedAt = date;
+    };
+
     let startedAt = this.clock.monotonic();
     const onSend = (): void => void (startedAt = this.clock.monotonic());
     try {

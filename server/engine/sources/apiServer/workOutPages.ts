@@ -47,11 +47,26 @@ class NoPages extends Error {
   }
 }
 
+type ReadPages = Pick<ApiServerStore, 'end' | 'requests' | 'hasShortPage'> &
+  Partial<Pick<ApiServerStore, 'firstEnd' | 'writtenAt' | 'repliedAt'>>;
+
 /** Calculates the etcd pages of an API server's list, by counting its keys. Rejects only if `signal` aborts. */
 export async function workOutPages(
   server: CountingServer,
   list: PreparedList,
-  { end, requests, hasShortPage }: Pick<ApiServerStore, 'end' | 'requests' | 'hasShortPage'>,
+  read: ReadPages,
+  signal: AbortSignal,
+): Promise<WorkedOut> {
+  const counted = await countPages(server, list, read, signal);
+  const writtenAt = Date.parse(read.writtenAt ?? '');
+  const repliedAt = Date.parse(read.repliedAt ?? '');
+  return { ...counted, ...(writtenAt > 0 && { writtenAt }), ...(repliedAt > 0 && { repliedAt }) };
+}
+
+async function countPages(
+  server: CountingServer,
+  list: PreparedList,
+  { firstEnd, end, requests, hasShortPage }: ReadPages,
   signal: AbortSignal,
 ): Promise<WorkedOut> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
@@ -65,12 +80,12 @@ export async function workOutPages(
     if (end === undefined) throw new NoPages('oneKey');
     if (hasShortPage) throw new NoPages('shortPage');
 
-    const { keys, evaluated } = await countKeys(list, end, counter);
+    const { keys, evaluated, ...first } = await countKeys(list, firstEnd ?? end, end, counter);
     if (evaluated < end.allRows || keys > MAX_KEYS) throw new NoPages('impossibleCount');
 
     const limit = Math.max(0, Number(list.request.limit));
     const pages = requests > 1 ? [] : doublingPages(limit, keys, evaluated);
-    return { etcd: { keys, evaluated, pages }, ownRequests };
+    return { etcd: { keys, evaluated, pages }, ...first, ownRequests };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof NoPages) return { why: error.why, ownRequests };
@@ -85,9 +100,10 @@ export async function workOutPages(
 
 async function countKeys(
   { request, target }: PreparedList,
+  firstEnd: PageEnd,
   end: PageEnd,
   counter: KeyCounter,
-): Promise<Omit<EtcdPages, 'pages'>> {
+): Promise<Omit<EtcdPages, 'pages'> & Pick<WorkedOut, 'firstPageKeys'>> {
   const { limit, continueToken } = request;
 
   // The list's own options lack the field selector, which can narrow the range (rule N1).
@@ -102,8 +118,7 @@ async function countKeys(
 
   const prefix = keyPrefixOf(target, range.key);
   const start = decodeIfValid(continueToken, prefix)?.key;
-  const next =
-    limit > 0n && end.rows === Number(limit) ? end.lastKey && nextKey(end.lastKey) : undefined;
+  const next = keyAfterFullPage(end, limit);
   const given = decodeIfValid(end.continueToken, prefix)?.key;
 
   // With etcd behind it, a token follows only a full page, and points just after its last key.
@@ -128,14 +143,23 @@ async function countKeys(
         ? { continueToken: encodeContinue(key, prefix, revision) }
         : { resourceVersion: revision.toString(), resourceVersionMatch: 'Exact' }),
     });
-  if (next && !equalBytes(next.subarray(0, prefix.length), prefix))
+  const afterFirst = keyAfterFullPage(firstEnd, limit);
+  if (afterFirst && !equalBytes(afterFirst.subarray(0, prefix.length), prefix))
     throw new NoPages('otherStorage');
 
+  // A full page stops at its last row, and a short one at the end of the range.
   const keys = await keysFrom(start);
+  const firstPageKeys = afterFirst ? keys - (await keysFrom(afterFirst)) : keys;
+  if (firstEnd === end) return { keys, evaluated: firstPageKeys };
+  if (firstPageKeys < firstEnd.rows) throw new NoPages('impossibleCount');
 
-  // A full page stops at its last row. A short page, or a walk of several, counts all keys.
-  const isWalk = end.allRows > end.rows;
-  return { keys, evaluated: next && !isWalk ? keys - (await keysFrom(next)) : keys };
+  // Each later match needs a key of its own.
+  if (keys - firstPageKeys < end.allRows - firstEnd.rows) throw new NoPages('impossibleCount');
+  return { keys, evaluated: keys, firstPageKeys };
+}
+
+function keyAfterFullPage({ rows, lastKey }: PageEnd, limit: bigint): Uint8Array | undefined {
+  return limit > 0n && rows === Number(limit) ? lastKey && nextKey(lastKey) : undefined;
 }
 
 /** How many objects follow a page without a selector. */

@@ -24,23 +24,23 @@ export async function followCompaction(
   while (await delay(POLL_MS, signal)) {
     const revision = await readCompactRevision(etcd, signal);
     if (revision === 'denied') return;
-    if (revision <= known) continue;
+    if (revision === 'failed' || revision <= known) continue;
 
     known = revision;
     onCompacted(revision);
   }
 }
 
-/** The revision of the last compaction; 0 if it is unknown. */
-async function readCompactRevision(
+/** Reads the revision of the last compaction; 0 if no API server has recorded one. */
+export async function readCompactRevision(
   etcd: StoreConfig<unknown>['etcd'],
   signal: AbortSignal,
-): Promise<bigint | 'denied'> {
+): Promise<bigint | 'denied' | 'failed'> {
   try {
     const { kvs } = await etcd.range({ key: COMPACT_REVISION_KEY, limit: 1n }, { signal });
-    const text = kvs[0] === undefined ? '' : utf8Lossy(kvs[0].value);
-    return /^\d{1,19}$/.test(text) ? BigInt(text) : 0n;
+    const text = kvs[0] === undefined ? '0' : utf8Lossy(kvs[0].value);
+    return /^\d{1,19}$/.test(text) ? BigInt(text) : 'failed';
   } catch (error) {
-    return isEtcdError(error, 'permissionDenied') ? 'denied' : 0n;
+    return isEtcdError(error, 'permissionDenied') ? 'denied' : 'failed';
   }
 }

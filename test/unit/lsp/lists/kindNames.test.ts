@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { kindNames } from '#lsp/lists/rows';
+import { kindNames } from '#engine/lists/targets/kindNames';
 import { BUILT_IN } from '#engine/kube/resources/resources';
 import { builtInTarget, prefixTarget } from '#engine/lists/targets/target';
 

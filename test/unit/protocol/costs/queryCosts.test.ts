@@ -1,47 +1,79 @@
 import { expect, it } from 'vitest';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders } from '#protocol/costs/queryLeaders';
-import type { ClusterWork, ServerWork } from '#protocol/costs/serverWork';
+import type { CostPlan, KnownLane, Lane, UnknownLane } from '#protocol/costs/costPlan';
 
 const SERVER = 'Kubernetes 1.34.3 (from etcd)';
 const FOR_SERVER = `For ${SERVER}, with default settings:`;
 
-function row(line: number, resource: string, rest: Partial<QueryCostRow> = {}): QueryCostRow {
-  return { line, resource, label: 'q', state: 'done', rows: 2, bytes: 4600, ...rest };
+function row(line: number, resource: string, lanes: Partial<CostPlan> = {}): QueryCostRow {
+  const plan = { ran: 'yours', state: 'done', got: { rows: 2, bytes: 4600 }, ...lanes } as const;
+  return { line, resource, label: 'q', state: 'done', plan };
 }
 
-const known = (work: ServerWork): { cluster: ClusterWork } => ({
-  cluster: { server: SERVER, basis: 'defaults', cases: [{ versions: {}, work }] },
+interface Work {
+  readonly keys: number;
+  readonly requests?: number;
+  readonly scanned?: number;
+}
+
+const exact = (work: Work): KnownLane => ({
+  is: 'exact',
+  work: { servedBy: work.keys === 0 && !work.requests ? 'cache' : 'etcd', ...work },
 });
+
+const onServer = (lane: Lane, server = SERVER): Partial<CostPlan> => ({
+  yours: { server, settings: 'defaults', lane },
+});
+
+const known = (work: Work): Partial<CostPlan> => onServer(exact(work));
+
+const ours = (work: Work): Partial<CostPlan> => ({ ran: 'uncached', uncached: exact(work) });
+
+const around = (likely: number) => ({ likely, low: likely * 0.8, high: likely * 1.5 });
+
+const UNCOUNTED: UnknownLane = { is: 'unknown', why: 'timeout' };
 
 const RANGES = [{ to: '1.30' }, { from: '1.31', to: '1.33' }, { from: '1.34' }];
 
-function byVersion(...works: ServerWork[]): { cluster: ClusterWork } {
-  const cases = works.map((work, index) => ({ versions: RANGES[index]!, work }));
-  return { cluster: { server: '', basis: 'defaults', cases } };
+function byVersion(...works: (Work | undefined)[]): Partial<CostPlan> {
+  const cases = works.map((work, index) => ({
+    versions: RANGES[index]!,
+    lane: work ? exact(work) : UNCOUNTED,
+  }));
+  return onServer({ is: 'eitherOr', on: 'version', cases }, '');
+}
+
+function eitherOr(keys: number): Partial<CostPlan> {
+  const cases = [
+    { hasSnapshot: true, lane: exact({ keys: 0, scanned: 9 }) },
+    { hasSnapshot: false, lane: exact({ keys, scanned: 9 }) },
+  ];
+  return onServer({ is: 'eitherOr', on: 'recentWrite', cases });
 }
 
 const leaders = (...queries: QueryCostRow[]): string[] =>
   queryCostLeaders(queries, 'OPTION').map(({ text }) => text);
 
-const events = row(1, 'events', known({ keys: 300, etcdRequests: 7, isWorkedOut: true }));
-const pods = row(5, 'pods', known({ keys: 0, etcdRequests: 0, scanned: 20_000 }));
-const prefix = row(9, '/app/', { run: { keys: 900, etcdRequests: 2 } });
+const events = row(1, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys: around(300), requests: around(7) } }));
+const pods = row(5, 'pods', known({ keys: 0, requests: 0, scanned: 20_000 }));
+const prefix = row(9, '/app/', ours({ keys: 900, requests: 2 }));
 const failed: QueryCostRow = { state: 'failed', line: 12, label: 'a\nb', resource: undefined };
 
-it('scales keys and scans apart, marks worked-out figures, and tells 0 from unknown', () => {
-  expect(queryCostTable([events, { ...pods, form: 'metadata' }, failed])).toEqual([
+it('scales keys and scans apart, marks estimates, and tells 0 from unknown', () => {
+  const metadata = row(5, 'pods', { ...pods.plan, got: { rows: 2, bytes: 4600, form: 'metadata' } });
+  expect(queryCostTable([events, metadata, failed])).toEqual([
     'LINE  RESOURCE  STATE   KEYS          SCANNED          ROWS  REQUESTS   BYTES  QUERY',
     '   1  events    done    ~300  ██████        –             2        ~7  4.6 kB  q',
     '   5  pods      done       0           20,000  ░░░░░░     2         0  4.6 kB  q',
     '  12  –         failed     –                –             –         –       –  a\\nb',
     'Your API server: KEYS in REQUESTS to etcd, SCANNED in its cache',
-    'BYTES: whole objects or metadata, as JSON · ~ worked out · – no figure',
+    'BYTES: whole objects or metadata, as JSON · ~ estimated · – no figure',
   ]);
 });
 
 it("keeps our run's keys apart from the API server's", () => {
-  const [header, first, second] = queryCostTable([{ ...pods, run: { keys: 450 } }, prefix]);
+  const [header, first, second] = queryCostTable([row(5, 'pods', { ...pods.plan, ...ours({ keys: 450 }) }), prefix]);
   expect(header).toMatch(/ KEYS +SCANNED +THIS RUN +ROWS /);
   expect(first).toMatch(/ pods +0 +20,000 +░+ +450 +███ /);
   expect(second).toMatch(/\/ +– +– +900 +██████ /);
@@ -52,7 +84,7 @@ it('drops STATE if all are done, and the columns without a figure, also from the
     'LINE  RESOURCE  KEYS  SCANNED          ROWS   BYTES  QUERY',
     '   5  pods         0        9  ░░░░░░     2  4.6 kB  q',
     'Your API server: KEYS from etcd, SCANNED in its cache',
-    'BYTES: whole objects, as JSON · ~ worked out · – no figure',
+    'BYTES: whole objects, as JSON · ~ estimated · – no figure',
   ]);
   expect(queryCostTable([prefix]).join('\n')).not.toContain('SCANNED');
   expect(queryCostTable([{ ...failed, resource: 'pods' }]).slice(0, 2)).toEqual([
@@ -70,7 +102,7 @@ it('keeps the figures within 60 columns for a long resource', () => {
 });
 
 it("ranks by the API server's work, and says what it did not compare", () => {
-  const readsMuch = { ...pods, run: { keys: 20_000 } };
+  const readsMuch = row(5, 'pods', { ...pods.plan, ...ours({ keys: 20_000 }) });
   expect(leaders(readsMuch, events, row(7, 'pods', known({ keys: 0 })), prefix, failed)).toEqual([
     FOR_SERVER,
     'Most keys from etcd: line 1, events, ~300 for 2 rows',
@@ -105,18 +137,43 @@ it('names a leader for each range of versions that has its own', () => {
 
 it('tells a range of versions that reads no keys from one without a figure', () => {
   const cached = { keys: 0, scanned: 9 };
-  expect(leaders(row(1, 'pods', byVersion({}, cached, cached))).slice(1, 3)).toEqual([
+  expect(leaders(row(1, 'pods', byVersion(undefined, cached, cached))).slice(1, 3)).toEqual([
     'Most keys before 1.31: unknown',
     'Most keys since 1.31: none',
   ]);
 });
 
 it('states the condition for later pages, and never ranks a list of another etcd', () => {
-  const walk = row(2, 'pods', known({ keys: 0, scanned: 9, dependsOnRevision: true }));
-  const elsewhere = row(3, 'events', { cluster: { ...known({}).cluster, otherEtcd: 'URL' } });
-  expect(leaders(walk, elsewhere).slice(2)).toEqual([
+  const walk = row(2, 'pods', eitherOr(40));
+  const elsewhere = row(3, 'events', onServer({ is: 'unknown', why: 'otherEtcd', message: 'URL' }));
+  expect(leaders(walk, elsewhere).slice(-2)).toEqual([
     'etcd serves pages whose revision the cache lacks: line 2',
     'In another etcd (URL), so not compared: line 3',
+  ]);
+});
+
+it('ranks the known keys, and names an either-or beside them only if it could lead', () => {
+  const known300 = row(1, 'events', known({ keys: 300 }));
+  const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));
+  expect(leaders(known300, ...walks).slice(1, 5)).toEqual([
+    'Most keys from etcd: line 1, events, 300 for 2 rows',
+    '  Could lead: line 3, pods, 0 or 900',
+    '  So could line 4',
+    'Most scanned: line 2, pods, 9',
+  ]);
+  expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 3)).toEqual([
+    'Most keys from etcd: none for certain',
+    '  Could lead: line 2, pods, 0 or 900',
+  ]);
+  expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
+});
+
+it('does not rank a range that is wider than a factor of two', () => {
+  const keys = { likely: 500, low: 100, high: 900 };
+  const wide = row(2, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys } }));
+  expect(leaders(events, wide).slice(1)).toEqual([
+    'Most keys from etcd: line 1, events, ~300 for 2 rows',
+    '  Could lead: line 2, events, 100 to 900',
   ]);
 });
 
@@ -132,7 +189,7 @@ it('names the lines that tie with a leader, and none that come close', () => {
 });
 
 it('names no leader among empty lists, or among failures', () => {
-  expect(leaders(row(1, 'pods', { run: { keys: 0, etcdRequests: 1 } }))).toEqual([
+  expect(leaders(row(1, 'pods', ours({ keys: 0, requests: 1 })))).toEqual([
     'The compared queries read no keys and scanned nothing.',
   ]);
   const many = [1, 2, 3, 4, 5, 6, 7].map((line) => ({ ...failed, line }));

@@ -9,7 +9,10 @@ import { StatusError } from '#engine/sources/apiServer/client/errors';
 import { explain } from '#explain/answer/explain';
 import { measureSource } from '#explain/answer/measureSource';
 import { summarize } from '#explain/answer/summary';
-import { whoServes } from '#explain/answer/whoServes';
+import { lanesOfServedRun } from '#explain/answer/planOfRun';
+import { servedByOf } from '#protocol/costs/costPlan';
+import { planNote } from '#protocol/wording/planSentences';
+import { servedTotal } from '#test/costPlans';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOf } from '#explain/ways/explainRequest';
 
@@ -86,9 +89,12 @@ async function listed(api: Api, needsColumns = false) {
   const ignore = () => Promise.resolve();
   const handlers = { rows: ignore, page: ignore, request: vi.fn(), notice: vi.fn() };
   await runList(list, handlers, { ...opened, ...options });
-  const { etcd, why, message } = await opened.workOutPages!(options.signal);
-  const { summary, isFromEtcd } = whoServes(list, facts, { requests: 1 }, etcd);
-  return { why, summary, isFromEtcd, message };
+  const workedOut = await opened.workOutPages!(options.signal);
+  const total = servedTotal();
+  const lanes = lanesOfServedRun(list, facts, { total, lists: [{ ...total, workedOut }] });
+  const note = planNote({ ran: 'yours', state: 'done', got: {}, ...lanes })?.text;
+  const { why, message } = workedOut;
+  return { why, note, servedBy: servedByOf(lanes.yours?.lane), message };
 }
 
 async function explained(api: Api): Promise<string> {

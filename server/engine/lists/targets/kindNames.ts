@@ -1,0 +1,13 @@
+import { pluralKind } from '#engine/kube/resources/pluralKind';
+import type { KindNames } from '#protocol/model';
+import { kindOf, type ListTarget } from './target';
+
+export function kindNames(
+  target: Pick<ListTarget, 'kind' | 'name' | 'groupResource' | 'objectKind'>,
+): KindNames | undefined {
+  if (target.kind !== 'objects') return undefined;
+
+  const one = kindOf(target);
+  if (one === '') return undefined;
+  return { one, many: pluralKind(one, target.groupResource.resource) };
+}

@@ -1,0 +1,191 @@
+/** Fills the cost plan of a list that has run, on any source. */
+import { sum } from '#common/collections/sum';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { readCompactRevision } from '#engine/store/cache/compaction';
+import type { PageEnds } from '#engine/lists/pageEnds';
+import type { PreparedList } from '#engine/lists/prepare';
+import { activeFilters } from '#engine/lists/request';
+import {
+  servedByCounters,
+  servedByOf,
+  type CostPlan,
+  type Lane,
+  type YourServer,
+} from '#protocol/costs/costPlan';
+import { joinEtcdPages } from '#protocol/costs/etcdCost';
+import type { ServedTotal, WorkedOut } from '#protocol/costs/served';
+import { pagesGrow } from '#protocol/costs/doublingPages';
+import type { Checkpoint } from '#explain/cost/estimatePlacement';
+import type { KnownObjects } from '#explain/cost/model';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { explainRequestOf, type ExplainRequest } from '#explain/ways/explainRequest';
+import { requestedResourceOf, withTarget } from '#explain/ways/parseRequest';
+import { whyNotServed, whyNotStored } from './notAList';
+import { otherEtcdOf } from './otherEtcd';
+import { serverWithout, yourServer, type Seen } from './yourLane';
+
+type List = Pick<PreparedList, 'request' | 'target'>;
+
+/** By default, an API server compacts etcd up to the revision that it had five minutes before. */
+const COMPACTION_LAG_MS = 5 * 60_000;
+
+/** What our own run on etcd or a snapshot has shown. */
+export interface OwnRun {
+  readonly pageEnds: PageEnds;
+  /** To read the revision of its last compaction, if that decides who serves the later pages. */
+  readonly etcd: EtcdReader;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Says what the user's API server does for a list that we ran on etcd or a snapshot. Undefined if no
+ * API server could send the list, or none uses this etcd. Without `run`, it has no figures.
+ */
+export async function serverOfOwnRun(
+  list: List,
+  facts: ServerFacts,
+  run?: OwnRun,
+): Promise<YourServer | undefined> {
+  if (list.target.kind === 'values' || facts.hasNoApiServer) return undefined;
+
+  const asked = askedOf(list, run?.pageEnds.pages);
+  if (whyNotServed(asked) !== undefined) return undefined;
+
+  // Our run has counted the keys of the wrong etcd.
+  const message = otherEtcdOf(asked, facts);
+  if (message !== undefined) return serverWithout(facts, { is: 'unknown', why: 'otherEtcd', message });
+  if (run === undefined) return yourServer(asked, facts, { known: {} });
+
+  const { keys, ends, showsMatches, pages, newestRevision } = run.pageEnds;
+  const seen = { known: knownOf(asked, keys, pages, showsMatches ? ends : undefined) };
+  const yours = yourServer(asked, facts, seen);
+  if (!dependsOnSnapshot(yours.lane)) return yours;
+
+  const compacted = await readCompactRevision(run.etcd, run.signal);
+  const isWrittenSinceCompaction = typeof compacted === 'bigint' && newestRevision >= compacted;
+  return yourServer(asked, facts, { ...seen, isWrittenSinceCompaction });
+}
+
+function dependsOnSnapshot(lane: Lane): boolean {
+  if (lane.is !== 'eitherOr' || lane.on === 'keptRevision') return false;
+  return lane.cases.some(({ hasSnapshot }) => hasSnapshot !== undefined);
+}
+
+function askedOf({ request, target }: List, pages: number | undefined): ExplainRequest {
+  const asked = withTarget(explainRequestOf(request), target);
+  return pages === undefined ? asked : { ...asked, toEnd: pages > 1 };
+}
+
+function knownOf(
+  asked: ExplainRequest,
+  keys: number | undefined,
+  pagesRead: number,
+  checkpoints: readonly Checkpoint[] | undefined,
+): KnownObjects {
+  // The model places a shard's matches only on average, and they decide where a page ends.
+  if (asked.shardSelector && asked.limit > 0n) return {};
+
+  const matches = checkpoints && ({ kind: 'run', checkpoints } as const);
+  return { keys, matches, pagesRead, startsAtToken: asked.from.kind === 'token' };
+}
+
+/** One list through an API server: a page, or all that follow. */
+export interface ServedList extends Pick<ServedTotal, 'returned' | 'requests'> {
+  readonly workedOut: WorkedOut;
+}
+
+export interface ServedRun {
+  readonly total: ServedTotal;
+  /** The first list of the run, and each that continued it. */
+  readonly lists: readonly ServedList[];
+}
+
+/** The lanes of a list that ran through an API server. */
+export function lanesOfServedRun(
+  list: List,
+  facts: ServerFacts,
+  run: ServedRun,
+): Pick<CostPlan, 'yours' | 'uncached'> {
+  const { total, lists } = run;
+  const asked = askedOf(list, total.requests);
+  const message = whyNotStored(asked);
+  if (message !== undefined)
+    return { yours: serverWithout(facts, { is: 'unknown', why: 'otherServer', message }) };
+
+  const seen = seenThroughServer(asked, run);
+
+  // Tokens that are not etcd's suggest an aggregated API, for which the defaults do not hold.
+  const isForeign = seen.uncounted?.why === 'otherStorage' && requestedResourceOf(asked).isCustom;
+  if (isForeign && servedByCounters(total.counts) === undefined)
+    return { yours: serverWithout(facts, { is: 'unknown', why: 'otherStorage' }) };
+
+  const yours = yourServer(asked, facts, seen);
+  const pages = joinEtcdPages(lists.map(({ workedOut }) => workedOut))?.pages ?? [];
+  if (!pagesGrow(pages) || servedByOf(yours.lane) === 'etcd') return { yours };
+
+  const keys = sum(pages.map((page) => page.keys));
+  const work = { servedBy: 'etcd', keys, requests: pages.length } as const;
+  return { yours, uncached: { is: 'exact', work } };
+}
+
+function seenThroughServer(asked: ExplainRequest, { total, lists }: ServedRun): Seen {
+  const shown = { counts: total.counts, isWrittenSinceCompaction: hasRecentWrite(lists) };
+  const isFiltered = activeFilters(asked).length > 0;
+  const known = (keys: number | undefined, checkpoints?: readonly Checkpoint[]): KnownObjects =>
+    knownOf(asked, keys, total.requests, checkpoints);
+
+  const { why, message } = lists.find(({ workedOut }) => workedOut.why)?.workedOut ?? {};
+  if (why === 'oneKey') return { ...shown, known: {} };
+
+  // A list with `resourceVersion=0` has no pages. Without a selector, its rows are all of its range.
+  const isWholeRange = why === 'anyRevision' && total.continue === '' && !isFiltered;
+  if (isWholeRange) return { ...shown, known: known(total.returned) };
+  if (why !== undefined) return { ...shown, known: {}, uncounted: { why, ...(message && { message }) } };
+
+  const keys = lists[0]?.workedOut.etcd?.keys ?? 0;
+  const ends = pageEndsOf(lists, Number(asked.limit));
+  const [before, last] = ends.slice(-2);
+
+  // Only the last list can have several pages, since it goes on to the end.
+  const uncountedPages = (lists.at(-1)?.requests ?? 1) - 1;
+  if (isFiltered && uncountedPages > 1 && before && last) {
+    const rest = last.matched - before.matched;
+    const earliest = { keys: before.keys + rest, matched: last.matched };
+    const latest = { keys: last.keys - rest, matched: before.matched };
+
+    // Wherever the last match lies, the pages went on to the end of the range.
+    const extremes = [earliest, latest].map((each) => ({
+      ...known(keys, ends.toSpliced(-1, 0, each)),
+      pagesRead: undefined,
+    }));
+    return { ...shown, known: known(keys, ends), extremes };
+  }
+
+  // The cache gives no token if no match follows a full page, although keys may.
+  const hasUnmatchedRest = total.continue === '' && keys > (ends.at(-1)?.keys ?? 0);
+  if (hasUnmatchedRest) ends.push({ keys, matched: total.returned });
+  return { ...shown, known: known(keys, ends) };
+}
+
+/** The keys evaluated and the matches so far, at the end of each page that was counted. */
+function pageEndsOf(lists: readonly ServedList[], limit: number): Checkpoint[] {
+  const ends: Checkpoint[] = [];
+  for (const { workedOut, returned } of lists) {
+    const { keys, matched } = ends.at(-1) ?? { keys: 0, matched: 0 };
+    const { firstPageKeys, etcd } = workedOut;
+    if (firstPageKeys !== undefined) ends.push({ keys: keys + firstPageKeys, matched: matched + limit });
+    ends.push({ keys: keys + (etcd?.evaluated ?? 0), matched: matched + returned });
+  }
+
+  return ends;
+}
+
+/** Whether a row was written so shortly before the last reply that no compaction can have passed it. */
+function hasRecentWrite(lists: readonly ServedList[]): boolean {
+  const repliedAt = lists.at(-1)?.workedOut.repliedAt;
+  if (repliedAt === undefined) return false;
+
+  // A client can set a time in `managedFields`, so one in the future proves nothing.
+  const ages = lists.map(({ workedOut }) => repliedAt - (workedOut.writtenAt ?? 0));
+  return ages.some((age) => age >= 0 && age < COMPACTION_LAG_MS);
+}

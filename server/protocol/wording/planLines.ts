@@ -1,0 +1,80 @@
+/** A cost plan as lines of text: drawn for a terminal, or in sentences. */
+import { joined } from '#common/text/sentences';
+import { textWidth } from '#common/text/width';
+import type { CostPlan, YourServer } from '../costs/costPlan';
+import { gotDetails, laneLabels, type LaneLabels } from './planLabels';
+import { planLead, planNote, planSentences } from './planSentences';
+
+const STROKES = { none: '─', known: '━', eitherOr: '╌', unknown: '┈' };
+
+const START = 'etcd ';
+/** With these widths, the columns of most plans begin at the same place, and fit 80. */
+const MIN_ARROW_WIDTH = 26;
+const MIN_SERVER_WIDTH = 30;
+
+export interface DrawOptions {
+  readonly columns: number;
+  /** Takes the place of "its version is unknown". */
+  readonly versionAdvice?: string;
+  /** Gets the keys on an arrow. */
+  readonly emphasize?: (text: string) => string;
+}
+
+/** Draws two lines for each lane. Undefined if they need more than `columns`. */
+export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undefined {
+  const { columns, versionAdvice, emphasize = (text: string): string => text } = options;
+  const lanes = laneLabels(plan).map((lane) => ({
+    ...lane,
+    title: `${lane.name} ${lane.version}`.trim(),
+    detail: joined(lane.details),
+    does: (lane.needsVersion ? versionAdvice : undefined) ?? workText(lane),
+    // What was measured stands at the lane that ran.
+    got: lane.hasRun || plan.ran === 'neither' ? joined(gotDetails(plan)) : '',
+  }));
+  const widest = (least: number, width: (lane: (typeof lanes)[number]) => number): number =>
+    Math.max(least, ...lanes.map(width));
+  const arrowWidth = widest(MIN_ARROW_WIDTH, ({ keys, detail }) =>
+    Math.max(textWidth(keys) + ' ── '.length + '─>'.length, textWidth(detail)),
+  );
+  const gotWidth = widest(0, ({ rows, got }) => Math.max(textWidth(rows), textWidth(got)));
+  const room = columns - START.length - arrowWidth - gotWidth - 2;
+  const serverWidth = widest(Math.min(MIN_SERVER_WIDTH, room), ({ title, does }) =>
+    Math.max(textWidth(title) + ' ─>'.length, textWidth(does) + 1),
+  );
+  if (serverWidth > room) return undefined;
+
+  return lanes.flatMap(({ arrow, keys, detail, title, does, rows, got }) => {
+    const label = centered(` ${keys} `, arrowWidth - 1, STROKES[arrow]);
+    const server = `${title} ${'─'.repeat(serverWidth - textWidth(title) - 2)}>`;
+    const work = does + ' '.repeat(serverWidth - textWidth(does));
+    return [
+      `${START}${label.replace(keys, () => emphasize(keys))}> ${server} ${rows}`,
+      `${' '.repeat(START.length)}${centered(detail, arrowWidth, ' ')} ${work} ${got}`.trimEnd(),
+    ].filter((line) => line !== '');
+  });
+}
+
+const workText = ({ work: { before, figure = '', after = '' } }: LaneLabels): string =>
+  before + figure + after;
+
+function centered(text: string, width: number, fill: string): string {
+  const free = width - textWidth(text);
+  return fill.repeat(Math.ceil(free / 2)) + text + fill.repeat(Math.floor(free / 2));
+}
+
+/** What stands for the drawing: one sentence for each lane, and what they leave unsaid. */
+export function planTexts(plan: CostPlan): string[] {
+  const note = planNote(plan);
+  const unsaid = note === undefined || note.isInSentence ? '' : note.text;
+  return [planLead(plan), ...planSentences(plan), unsaid].filter((text) => text !== '');
+}
+
+/** What the user's API server does, as one paragraph. */
+export function yourServerText({ uncached: _, ...plan }: CostPlan): string {
+  return planTexts(plan).join(' ');
+}
+
+/** What the user's API server would do for a list whose own runs a report shows in another way. */
+export function unrunServerText(yours: YourServer, kind: CostPlan['kind'] | undefined): string {
+  return yourServerText({ ran: 'neither', state: 'done', ...(kind && { kind }), got: {}, yours });
+}
