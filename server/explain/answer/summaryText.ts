@@ -5,7 +5,7 @@ import { elideMiddle } from '#common/text/shorten';
 import { textWidth } from '#common/text/width';
 import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import { withoutWebTokens } from '#common/secrets/webTokens';
-import { drawPlan } from '#protocol/wording/planLines';
+import { drawPlan, planTexts } from '#protocol/wording/planLines';
 import { planLead, planNote } from '#protocol/wording/planSentences';
 import type { CheaperWay } from '#explain/cost/model';
 import type { CostLine } from './costLines';
@@ -97,7 +97,8 @@ function cut(whole: readonly string[], maxLines: number, width: number): string[
 }
 
 function headLines(summary: Summary, advice: string, wrap: Wrap): string[] {
-  const { answer, otherVersions, request, costs, basis } = summary;
+  const { otherVersions, request, basis } = summary;
+  const { answer, costs } = withoutGuess(summary);
   const below = `${basis} ${advice}`.trim();
   return [
     ...wrap(answer, '', MAX_ANSWER_LINES),
@@ -109,6 +110,18 @@ function headLines(summary: Summary, advice: string, wrap: Wrap): string[] {
     ),
     ...(below === '' ? [] : wrap(below, '', MAX_PARAGRAPH_LINES)),
   ];
+}
+
+/** If a write decides who serves the later pages, the costs are those of a guess. The plan's sentence has both cases. */
+function withoutGuess(summary: Summary): Pick<Summary, 'answer' | 'costs'> {
+  const { plan, remarks = [], costs } = summary;
+  const lane = plan?.yours?.lane;
+  if (plan === undefined || lane?.is !== 'eitherOr' || lane.on !== 'recentWrite') return summary;
+
+  return {
+    answer: [...planTexts(plan), ...remarks].join(' '),
+    costs: costs.filter(({ payer }) => payer !== 'etcd' && payer !== 'API server'),
+  };
 }
 
 /** The payers that a drawn plan shows. */

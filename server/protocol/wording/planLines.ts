@@ -29,33 +29,48 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
     detail: joined(lane.details),
     does: (lane.needsVersion ? versionAdvice : undefined) ?? workText(lane),
     // What was measured stands at the lane that ran.
-    got: lane.hasRun || plan.ran === 'neither' ? joined(gotDetails(plan)) : '',
+    got: lane.hasRun || plan.ran === 'neither' ? gotDetails(plan) : [],
   }));
   const widest = (least: number, width: (lane: (typeof lanes)[number]) => number): number =>
     Math.max(least, ...lanes.map(width));
   const arrowWidth = widest(MIN_ARROW_WIDTH, ({ keys, detail }) =>
     Math.max(textWidth(keys) + ' ── '.length + '─>'.length, textWidth(detail)),
   );
-  const gotWidth = widest(0, ({ rows, got }) => Math.max(textWidth(rows), textWidth(got)));
+  const gotWidth = widest(0, ({ rows, got }) => Math.max(...[rows, ...got].map(textWidth)));
   const room = columns - START.length - arrowWidth - gotWidth - 2;
   const serverWidth = widest(Math.min(MIN_SERVER_WIDTH, room), ({ title, does }) =>
     Math.max(textWidth(title) + ' ─>'.length, textWidth(does) + 1),
   );
   if (serverWidth > room) return undefined;
 
+  const gotStart = START.length + arrowWidth + serverWidth + 2;
   return lanes.flatMap(({ arrow, keys, detail, title, does, rows, got }) => {
     const label = centered(` ${keys} `, arrowWidth - 1, STROKES[arrow]);
     const server = `${title} ${'─'.repeat(serverWidth - textWidth(title) - 2)}>`;
     const work = does + ' '.repeat(serverWidth - textWidth(does));
+    const [firstGot = '', ...moreGot] = packed(got, columns - gotStart);
     return [
       `${START}${label.replace(keys, () => emphasize(keys))}> ${server} ${rows}`,
-      `${' '.repeat(START.length)}${centered(detail, arrowWidth, ' ')} ${work} ${got}`.trimEnd(),
+      `${' '.repeat(START.length)}${centered(detail, arrowWidth, ' ')} ${work} ${firstGot}`.trimEnd(),
+      ...moreGot.map((line) => ' '.repeat(gotStart) + line),
     ].filter((line) => line !== '');
   });
 }
 
 const workText = ({ work: { before, figure = '', after = '' } }: LaneLabels): string =>
   before + figure + after;
+
+/** Joins parts into as few lines as fit. */
+function packed(parts: readonly string[], width: number): string[] {
+  const lines: string[] = [];
+  for (const part of parts) {
+    const longer = joined([lines.at(-1) ?? '', part]);
+    if (lines.length > 0 && textWidth(longer) <= width) lines[lines.length - 1] = longer;
+    else lines.push(part);
+  }
+
+  return lines;
+}
 
 function centered(text: string, width: number, fill: string): string {
   const free = width - textWidth(text);

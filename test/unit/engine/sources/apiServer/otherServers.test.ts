@@ -94,7 +94,8 @@ async function listed(api: Api, needsColumns = false) {
   const lanes = lanesOfServedRun(list, facts, { total, lists: [{ ...total, workedOut }] });
   const note = planNote({ ran: 'yours', state: 'done', got: {}, ...lanes })?.text;
   const { why, message } = workedOut;
-  return { why, note, servedBy: servedByOf(lanes.yours?.lane), message };
+  const isCached = servedByOf(lanes.yours?.lane) === 'cache';
+  return { why, summary: note ?? (isCached ? 'from its watch cache by default.' : ''), message };
 }
 
 async function explained(api: Api): Promise<string> {
@@ -129,7 +130,7 @@ it.each<[string, Api, RegExp, string?]>([
 });
 
 it.each<[Api, RegExp]>([
-  [{ isDefined: true }, /watch cache by default.* 1 key\.$/],
+  [{ isDefined: true }, STORED],
   [{}, ELSEWHERE],
   [{ hashed: ['nests'] }, ELSEWHERE],
   [{ group: 'apps' }, STORED],
