@@ -25,11 +25,10 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only etcd measures its pages', /^(?: *(?:request|\d+) {2}|and \d+ more request).*\n/gm],
   [
     'each source has its own cost',
-    /^.*(?:evaluated :| · |would have needed|(?:From etcd|There), it|worked out).*\n/gm,
+    /^.*(?:evaluated :| · |would have needed|worked out).*\n/gm,
   ],
-  ["`test/costs` checks what is said of the user's API server", /^Your API server: .*\n/gm],
+  ["`test/costs` checks what is said of the user's API server", /^(?:Your API server|This run|A server without a watch cache|With resourceVersion=0, its watch cache)\b.*\n/gm],
   ['only etcd is searched by reading CRDs', /^note: reading .*CRDs? .*\n/gm],
-  ['only etcd is read in place of a watch cache', /^note: with resourceVersion=.*\n/gm],
   ['only an API server converts built-in objects', /^note: showing the stored version .*\n/gm],
   ['an API server hides the stored version', /^note: .* stored as .*\n/gm],
   ['the command that lists resources differs', /; "[\w -]+resources[^"]*" lists .*/g],

@@ -133,36 +133,36 @@ it.each([
     '1.38',
     'pods',
     '',
-    /^it depends on the version Kubernetes 1\.38 \(assumed\) answers this list from its watch/,
+    /^Kubernetes 1\.38 \(assumed\) answers this list from its watch/,
   ],
   [
     '1.38',
     'events',
     '',
-    /^reads etcd Kubernetes 1\.38 .* from etcd.* Events have no watch cache by default/,
+    /^Kubernetes 1\.38 .* from etcd.* Events have no watch cache by default/,
   ],
   [
     '1.33',
     'pods',
     '',
-    /^reads etcd for later pages Kubernetes 1\.33 \(from setting .* Later pages come from etcd\.$/,
+    /^Kubernetes 1\.33 \(from setting .* Later pages come from etcd\.$/,
   ],
-  ['1.30', 'pods', '', /^reads etcd Kubernetes 1\.30 .* from etcd.* cannot paginate/],
-  ['1.38', 'pods', 'a in (b', /^refuses this request Kubernetes .* refuses this request with 400 /],
+  ['1.30', 'pods', '', /^Kubernetes 1\.30 .* from etcd.* cannot paginate/],
+  ['1.38', 'pods', 'a in (b', /^Kubernetes .* refuses this request with 400 /],
   [
     '1.38',
     '/registry/pods/',
     '',
-    /^cannot send this list etcd answers this list, because a key prefix /,
+    /^etcd answers this list, because a key prefix /,
   ],
 ] as const)('says whether %s reads etcd for %s %s', async (version, resource, labels, text) => {
   const client = await server.start({ kubernetesVersion: version });
   const asked = query({ resource, labelSelector: labels, limit: '100' });
-  const { verdict, summary } = await client.request(
+  const { summary } = await client.request(
     'etcdList/explainList',
     params({ query: asked }),
   );
-  expect(`${verdict.answer} ${summary.answer}`).toMatch(text);
+  expect(summary.answer).toMatch(text);
 });
 
 it('bases the answer on a run, for one page or for all', async () => {

@@ -118,7 +118,7 @@ describe('the same list from the command line and in the editor', () => {
     ['list /registry/namespaces/billing-prod/', 0, {}],
     ['list /registry/nothing/', 0, {}],
     ['list leases', 0, {}],
-    ['list pods --resource-version=0', 300, { notices: [/answers from its watch cache/] }],
+    ['list pods --resource-version=0', 300, {}],
     ['list pods --limit=5 --resource-version=1', 0, { failure: 'expired' }],
     ['list pods --limit=5 --resource-version=999999999', 0, { failure: 'failed' }],
     ['list pods --continue=abc', 0, { failure: 'refused' }],

@@ -190,7 +190,7 @@ const cases: Case[] = [
   { ...served('/api/v1/namespaces/shop/pods?watch=true'), shows: /web-31/, rows: EVENTS },
   {
     ...tool('run_list', { resource: 'pods', limit: 2 }),
-    shows: /Your API server: Kubernetes 1\.30[^]*db-10/,
+    shows: /Your API server \(Kubernetes 1\.30[^]*db-10/,
     rows: PODS,
   },
   { ...tool('explain', { query: 'GET /api/v1/pods?limit=2' }), shows: /etcd/, gaps: SERVER },

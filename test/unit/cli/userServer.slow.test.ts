@@ -11,6 +11,7 @@ import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
 
 const EDGE = 'pods -n yard -l tier=edge';
+const COMPACTED = 'compact_rev_key';
 const STARTED = { 'ranges/servicenodeports': {} };
 
 function serverPod(name: string, version: string, ...flags: string[]) {
@@ -48,7 +49,7 @@ async function etcdWith(
   );
   const put = (path: string, value: object | string) =>
     etcd.store.put(
-      utf8(`/registry/${path}`),
+      utf8(path === COMPACTED ? path : `/registry/${path}`),
       utf8(typeof value === 'string' ? value : JSON.stringify(value)),
     );
   for (let n = 100; n < 200; n++) {
@@ -70,8 +71,26 @@ it('counts later pages from where the pages of our run ended', async () => {
   const run = await etcdWith(serverPod('a', 'v1.33.6'));
   // The second page starts after 10 keys, and its doubling pages read the other 90.
   expect(await run(`get ${EDGE} --chunk-size=10`)).toContain(
-    'Your API server: Kubernetes 1.33.6 (from etcd) answers the first page from its watch cache by default, and reads later pages from etcd: it scans 100 Pods and reads 90 keys.',
+    'Your API server (Kubernetes 1.33, default settings) would read 90 keys from etcd in 4 requests, and scan 100 Pods in its watch cache. This run, as a server without a watch cache, read 100 keys from etcd in 5 requests.',
   );
+});
+
+it.each([
+  ['at or before', '1', 'settings) would read no keys from etcd'],
+  ['after', '999999', 'otherwise it would read 90 keys from etcd'],
+])('says who serves later pages on 1.34 if etcd was compacted %s the last write', async (_, compacted, said) => {
+  const run = await etcdWith({ ...serverPod('a', 'v1.34.3'), [COMPACTED]: compacted });
+  expect(await run(`get ${EDGE} --chunk-size=10`)).toContain(said);
+});
+
+it('says who serves resourceVersion=0, and that only a cache ignores its limit', async () => {
+  const run = await etcdWith(serverPod('a', 'v1.34.3'));
+  const anyRevision = '-A --limit=5 --resource-version=0';
+  expect(await run(`get pods ${anyRevision}`)).toContain('its watch cache ignores the limit');
+
+  const events = await run(`get events ${anyRevision}`);
+  expect(events).toContain('since it has no watch cache for Events');
+  expect(events).not.toMatch(/ignores the limit|from its watch cache/);
 });
 
 it('takes the oldest of several API servers, and says that they differ', async () => {
@@ -82,22 +101,22 @@ it('takes the oldest of several API servers, and says that they differ', async (
   };
   const run = await etcdWith(pods);
   expect(await run(`get ${EDGE}`)).toContain(
-    'Kubernetes 1.33.9 (from etcd; its API servers differ, up to 1.34.3)',
+    'Your API servers differ, from 1.33 to 1.34.3. This answer is for the oldest.',
   );
 });
 
 it('gives each version that differs if none is stored', async () => {
   const run = await etcdWith(STARTED);
   expect(await run(`get ${EDGE} --limit=10`)).toContain(
-    'an unknown version, with default settings. Before 1.31, it reads 10 keys from etcd. On 1.31 to 1.33, it scans 100 Pods in its watch cache. Since 1.34, it scans up to ~100 Pods in its watch cache.',
+    '(unknown version, default settings): before 1.31, it would read 10 keys from etcd in 1 request; on 1.31 to 1.33, it would read no keys from etcd, and scan 100 Pods in its watch cache; since 1.34, it would read no keys from etcd, and scan 11 to 100 Pods in its watch cache.',
   );
-  expect(await run('get events -A')).toContain('On every version, it reads etcd.');
+  expect(await run('get events -A')).toContain('since it has no watch cache for Events.');
 });
 
 it.each([
-  ['v1.29.4', 'Before 1.31,', 'from a Node'],
-  ['v1.32.1-k3s1', 'Kubernetes 1.32 or later (from a Node)', 'Before 1.31'],
-  ['v1.35.0', 'Since 1.35,', '1.33'],
+  ['v1.29.4', 'before 1.31,', 'or later'],
+  ['v1.32.1-k3s1', 'Kubernetes 1.32 or later', 'before 1.31'],
+  ['v1.35.0', 'Kubernetes 1.35 or later', '1.33'],
 ])("rules out the versions before a kubelet's %s", async (kubelet, said, notSaid) => {
   const run = await etcdWith({ ...STARTED, ...node(kubelet) });
   const text = await run(`get ${EDGE} --chunk-size=10`);
@@ -125,13 +144,13 @@ it.each([
   ['run -', `kubectl get ${EDGE}\n`],
 ])('knows in `%s` that an old etcd serves the list itself', async (line, input) => {
   const run = await etcdWith(serverPod('a', 'v1.33.6'), [OLD_MEMBER]);
-  expect(await run(line, input)).toContain('serves this list from etcd');
+  expect(await run(line, input)).toContain('since etcd is too old for its watch cache');
 });
 
 it('neither waits for a silent member, nor warns of it', async () => {
   const run = await etcdWith(serverPod('a', 'v1.33.6'), [OLD_MEMBER, SILENT_MEMBER]);
   const text = await run(`get ${EDGE} --command-timeout=1h`);
-  expect(text).toContain('serves this list from etcd');
+  expect(text).toContain('since etcd is too old for its watch cache');
   expect(text).not.toMatch(/warning|127\.0\.0\.1/);
 });
 
@@ -202,15 +221,15 @@ it('counts a resource in the etcd that the manifest names for it, but not in the
 
   const onItsEtcd = await etcdWith({});
   expect(await onItsEtcd(`explain pods -A --measure ${flags}`)).toContain('scans 100 Pods');
-  expect(await onItsEtcd(`get pods -A ${flags}`)).toContain('scans 100 Pods');
+  expect(await onItsEtcd(`get pods -A ${flags}`)).toContain('scan 100 Pods');
 
   const onMainEtcd = await etcdWith(STARTED);
   expect(await onMainEtcd(`get pods -A ${flags}`)).toContain('keeps this resource in another etcd');
 });
 
 it.each([
-  ['Kubernetes 1.34.3 (from etcd)', serverPod('a', 'v1.34.3')],
-  ['Kubernetes 1.32 or later (from a Node)', node('v1.32.1+k3s1')],
+  ['Kubernetes 1.34,', serverPod('a', 'v1.34.3')],
+  ['Kubernetes 1.32 or later', node('v1.32.1+k3s1')],
 ])('finds %s on kine without reading all Pods of kube-system', async (said, stored) => {
   const [oldServer] = Object.values(serverPod('a', 'v1.30.1'));
   const objects = { ...STARTED, ...stored, 'pods/kube-system/other-server': oldServer };
@@ -251,7 +270,7 @@ it.skipIf(kineMissing())(
 it('says that a comparison measured our own runs', async () => {
   const run = await etcdWith(serverPod('a', 'v1.34.3'));
   expect(await run(`compare ${EDGE} --limit=10 --yes`)).toContain(
-    'These figures are of our own runs. Your API server: Kubernetes 1.34.3 (from etcd) answers this list from its watch cache by default.',
+    'These figures are of our own runs. Your API server (Kubernetes 1.34, default settings) would read no keys from etcd, and scan its watch cache.',
   );
 });
 

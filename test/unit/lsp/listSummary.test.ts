@@ -1,6 +1,7 @@
 /** The Explain tab's short answer after a run. */
 import { describe, expect, it } from 'vitest';
 import { listSummary } from '#lsp/listSummary';
+import { laneLabels } from '#protocol/wording/planLabels';
 import type { ServedTotal } from '#protocol/costs/served';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { explain } from '#explain/answer/explain';
@@ -53,7 +54,7 @@ function afterRun(
 
 describe('the counts', () => {
   it("come from the server's counters, and the bytes from the reply", () => {
-    const { answer, costs, figures, contradiction, cheaper } = afterRun(NGINX, { counts: cache });
+    const { answer, costs, figures, cheaper } = afterRun(NGINX, { counts: cache });
     expect(answer).toBe(
       'Kubernetes 1.34.3 (from context prod) answers this list from its watch cache by default: it scans 20,000 Pods and sends 100.',
     );
@@ -61,7 +62,6 @@ describe('the counts', () => {
     expect(costs[3]?.text).toMatch(/^takes ~?3 seats/);
     expect(figures).toEqual({ etcdKeys: '0', scanned: '20,000', sent: '350.0 kB' });
     expect(cheaper.find(({ name }) => name === 'protobuf')?.sent).toMatch(/^~2\d0 kB$/);
-    expect(contradiction).toBeUndefined();
   });
 
   it('come from the worked-out pages without counters', () => {
@@ -91,59 +91,17 @@ describe('the counts', () => {
   });
 });
 
-describe("the server's counters", () => {
-  const walk = { requests: 3, returned: 300, continue: '' };
-
-  it.each<[string, Partial<ServedTotal>, string]>([
-    ['v1.34.3', { counts: { etcd, otherLists: 4 } }, 'its watch cache served nothing'],
-    ['v1.30.1', { counts: cache }, 'from its watch cache alone'],
-    ['v1.31.4', { ...walk, counts: cache }, 'from its watch cache alone'],
-    ['v1.34.3', { ...walk, counts: { ...cache, etcd } }, '12,700 keys from etcd as well'],
-  ])('contradict the prediction for %s after %j', (version, run, text) => {
-    const { contradiction, figures } = afterRun(NGINX, run, version);
-    expect(contradiction).toContain(text);
-    expect(figures).toBeUndefined();
-  });
-
-  it.each<[string, Partial<ServedTotal>]>([
-    ['v1.34.3', {}],
-    ['v1.34.3', { counts: { ...cache, etcd, otherLists: 1 } }],
-    ['v1.31.4', { counts: cache }],
-    ['v1.31.4', { requests: 2, counts: { ...cache, etcd } }],
-    ['v1.31.4', { ...walk, counts: { ...cache, etcd } }],
-  ])('do not contradict it for %s after %j', (version, run) => {
-    expect(afterRun(NGINX, run, version).contradiction).toBeUndefined();
-  });
-});
-
-describe('the heading', () => {
-  it.each<[Partial<ServedTotal>, string]>([
-    [{}, 'Your API server: no keys from etcd'],
-    [{ counts: cache }, 'Your API server: no keys from etcd, by its counters'],
-    [{ counts: { ...cache, etcd } }, 'Your API server: 12,700 keys from etcd, by its counters'],
-    [{ counts: { etcd, otherLists: 4 } }, 'Your API server: reads etcd, by its counters'],
-    [{ counts: { ...cache, etcd, otherLists: 1 } }, 'Your API server: no keys from etcd'],
-  ])('after %j is "%s"', (run, heading) => {
-    expect(afterRun(NGINX, run).heading).toBe(heading);
-  });
+describe('the plan', () => {
+  const workedOut = { etcd: { keys: 20_000, evaluated: 9901, pages: [] }, ownRequests: [] };
 
   it.each([
-    ['v1.30.2', /^Your API server: ~?12,700 keys from etcd$/],
-    ['', /^Your API server: it depends on the version$/],
-  ])('without counters, for the version "%s", matches %s', (version, heading) => {
-    const workedOut = { etcd: { keys: 20_000, evaluated: 9901, pages: [] }, ownRequests: [] };
-    expect(afterRun(NGINX, { workedOut }, version).heading).toMatch(heading);
+    ['v1.34.3', '0 keys'],
+    ['v1.30.2', '12,700 keys'],
+    ['', '0 or 12,700 keys'],
+  ])('for the version "%s" has %s', (version, keys) => {
+    const { plan } = afterRun(NGINX, { workedOut }, version);
+    expect(laneLabels(plan!)).toMatchObject([{ keys, hasRun: false, rows: '100 Pods' }]);
   });
-
-  it.each(['', 'more'])(
-    'is followed by the reason why later pages read etcd (token "%s")',
-    (token) => {
-      const run = { requests: 2, returned: 200, continue: token, counts: { ...cache, etcd } };
-      const { answer, contradiction } = afterRun(NGINX, run);
-      expect(answer).toMatch(/^Expected instead: Kubernetes 1.34.3/);
-      expect(contradiction).toContain("no snapshot of the first page's revision");
-    },
-  );
 });
 
 describe('counts that the run contradicts', () => {

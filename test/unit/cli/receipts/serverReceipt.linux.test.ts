@@ -41,7 +41,7 @@ describe("etcd's pages", () => {
   it('are worked out through kubectl', async () => {
     const { code, said } = await list('--limit=1');
     expect(code).toBe(0);
-    expect(said).toContain('There, it takes 3 requests and 7 keys.');
+    expect(said).toContain('reads 7 keys from etcd in 3 requests.');
     expect(said).toMatch(
       / 1 +█{6}\n.* 2 +█{12}\n.* 4 +█{24}\n7 of 20 keys evaluated · worked out from 2/,
     );
@@ -52,10 +52,10 @@ describe("etcd's pages", () => {
     expect(said).toContain('\n7 of 20 keys evaluated\nworked out from 2');
   });
 
-  it('are only a sum of keys for a walk', async () => {
+  it('have no bars for a walk, whose first page is counted', async () => {
     const { said } = await list('--chunk-size=1');
     expect(said).toContain(
-      'it evaluates 20 keys in all. etcd may send more keys than are evaluated.\nworked out from 1 one-row request',
+      'reads 20 keys from etcd in 7 requests.\nworked out from 2 one-row requests',
     );
   });
 

@@ -15,6 +15,7 @@ import { FailureError } from '#protocol/messages/errors';
 import { untilCancelled } from '../panel/setup';
 import { connected, FakeSource, query, total } from '../support';
 import { done, fileOf, ListingServer, request, row, uri } from './support';
+import { exactLane, servedPlan } from '#test/costPlans';
 
 type Answer = ConstructorParameters<typeof ListingServer>[0];
 
@@ -470,24 +471,22 @@ describe('all queries of a file', () => {
   it('begin with a table of their costs, which one query alone does not get', async () => {
     const served = { ...total, servedBy: 'apiServer', bytes: 0 } as const;
     const { runner, server, pages, links, runs } = setup(() => done({ total: served }));
-    const cases = [{ versions: {}, work: { keys: 0, scanned: 240, isWorkedOut: true } }];
-    const cluster = { server: 'Kubernetes 1.34', basis: 'defaults', cases } as const;
-    const etcdCost = { lists: [], summary: '', cluster };
+    const etcdCost = { lists: [], plan: servedPlan(exactLane({ keys: 0, scanned: 240 })) };
     server.answers['etcdList/etcdCost'] = () => etcdCost;
     await runner.all(fileOf(request(), request({ continueOf: 0 }), null, request()));
     expect(pages[0]?.[1]).toMatch(/^Running query 1 of 4…\n[^]* running /);
     expect(pages[0]?.at(-1)?.split('\n', 11)).toEqual([
       'For Kubernetes 1.34, with default settings:',
-      'Most scanned: line 2, pods, ~240',
+      'Most scanned: line 2, pods, 240',
       '  Tied with line 11',
       'Not run, so not compared: line 8',
       'Skipped, so not compared: line 5',
       '',
-      'LINE  RESOURCE  STATE    KEYS  SCANNED          ROWS  BYTES  QUERY',
-      '   2  pods      done       ~0     ~240  ░░░░░░     2    0 B  first',
-      '   5  pods      skipped     –        –             –      –  Query 2',
-      '   8  –         not run     –        –             –      –  Query 3',
-      '  11  pods      done       ~0     ~240  ░░░░░░     2    0 B  Query 4',
+      'LINE  RESOURCE  STATE    KEYS  SCANNED          ROWS   BYTES  QUERY',
+      '   2  pods      done        0      240  ░░░░░░     2  4.6 kB  first',
+      '   5  pods      skipped     –        –             –       –  Query 2',
+      '   8  –         not run     –        –             –       –  Query 3',
+      '  11  pods      done        0      240  ░░░░░░     2  4.6 kB  Query 4',
     ]);
     expect(links.at(-1)).toEqual([
       { row: 1, explains: { uri, version: file.version, index: 0 } },

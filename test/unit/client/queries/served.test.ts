@@ -11,9 +11,10 @@ import { receiptText } from '#client/queries/receiptText';
 import { resultsText } from '#client/queries/resultText';
 import type { HistoryEntry } from '#protocol/model';
 import type { ServedTotal } from '#protocol/costs/served';
-import type { ServerWork } from '#protocol/costs/serverWork';
+import type { Lane } from '#protocol/costs/costPlan';
 import { FakeMemory, FakeServer, query, total as receipt, handle } from '../support';
 import { done, ListingServer, row } from './support';
+import { exactLane, servedPlan } from '#test/costPlans';
 
 const page = { n: 1, limit: 100, rows: 2, bytes: 4600, durationMs: 45 };
 const total: ServedTotal = {
@@ -59,9 +60,9 @@ const etcdCost = { lists: [{ ownRequests: [page] }], summary: 'From etcd, it tak
 it('writes what the list takes from etcd, and our own reads', () => {
   const collected = new Collected('pods', 10);
   collected.done(done({ total }));
-  collected.etcdCost = etcdCost;
+  collected.etcdCost = { ...etcdCost, plan: servedPlan(exactLane({ keys: 6, requests: 2 })) };
   expect(resultsText([collected], at)).toContain(
-    `${etcdCost.summary}\nNot counted: 1 one-row request of our own (4.6 kB).`,
+    'reads 6 keys from etcd in 2 requests.\nNot counted: 1 one-row request of our own (4.6 kB).',
   );
 });
 
@@ -92,20 +93,20 @@ it("adds the worked-out pages to the run's entry in the history", async () => {
   expect(history.entries()).toMatchObject([{ total, etcdCost }]);
 });
 
-function costing(...works: ServerWork[]) {
-  const cases = works.map((work) => ({ versions: {}, work }));
-  return { ...etcdCost, cluster: { server: '', basis: 'defaults', cases } as const };
-}
+const costing = (lane: Lane) => ({ ...etcdCost, plan: servedPlan(lane) });
+
+const cases = [{ lane: exactLane({ keys: 0 }) }, { lane: exactLane({ keys: 9 }) }];
+const about6 = { likely: 6, low: 5, high: 8 };
 
 it.each([
   ['1 request to the API server', undefined],
-  ['1 request to the API server', costing({})],
-  ['API server: ~6 keys from etcd', costing({ keys: 6, scanned: 0, isWorkedOut: true })],
-  ['API server: ~240 scanned', costing({ keys: 0, scanned: 240, isWorkedOut: true })],
-  ['API server: 9 keys from etcd and 3,003 scanned', costing({ keys: 9, scanned: 3003 })],
-  ['API server: no keys from etcd', costing({ keys: 0 })],
-  ['API server: 9 keys from etcd', costing({ keys: 9 }, { keys: 9 })],
-  ['API server: depends on the version', costing({ keys: 9 }, { keys: 0 })],
+  ['1 request to the API server', costing({ is: 'unknown', why: 'timeout' })],
+  ['API server: ~6 keys from etcd', costing({ is: 'about', work: { servedBy: 'etcd', keys: about6 } })],
+  ['API server: 240 scanned', costing(exactLane({ keys: 0, scanned: 240 }))],
+  ['API server: 9 keys from etcd and 3,003 scanned', costing(exactLane({ keys: 9, scanned: 3003 }))],
+  ['API server: no keys from etcd', costing(exactLane({ keys: 0 }))],
+  ['API server: 0 or 9 keys from etcd', costing({ is: 'eitherOr', on: 'recentWrite', cases })],
+  ['API server: depends on the version', costing({ is: 'eitherOr', on: 'version', cases })],
 ])('begins the lens with "%s"', (start, cost) => {
   const run = { at, connection: 1, total, etcdCost: cost };
   expect(receiptText(run, at)).toBe(`${start} · 2 rows · 4.6 kB · 45 ms · 18:31`);

@@ -6,6 +6,7 @@ import { MAX_ROWS, resultsText } from '#client/queries/resultText';
 import type { TotalEntry } from '#protocol/model';
 import { query, total } from '../support';
 import { done, request, row, uri } from './support';
+import { exactLane, servedPlan } from '#test/costPlans';
 
 const at = new Date(2026, 10, 30, 11, 42, 7).getTime();
 const later = new Date(2026, 10, 30, 23, 59).getTime();
@@ -30,9 +31,8 @@ describe('receiptText', () => {
   });
 
   it("tells the API server's figure from our run's", () => {
-    const cases = [{ versions: {}, work: { keys: 0, scanned: 20_000 } }];
-    const cluster = { server: '', basis: 'defaults', cases } as const;
-    const run = { at, connection: 7, total: big, etcdCost: { lists: [], summary: '', cluster } };
+    const plan = servedPlan(exactLane({ keys: 0, scanned: 20_000 }));
+    const run = { at, connection: 7, total: big, etcdCost: { lists: [], plan } };
     expect(receiptText(run, later)).toBe(
       'API server: 20,000 scanned · this run: 12,700 keys in 7 etcd requests · 100 rows · 312 ms · 11:42',
     );

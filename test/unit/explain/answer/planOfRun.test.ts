@@ -105,9 +105,11 @@ describe('one page on a context', () => {
   it('says why the keys of Events are unknown, but needs no count to know that a cache reads none', () => {
     const workedOut = { why: 'failed', message: '403 Forbidden.', ownRequests: [] } as const;
     expect(planTexts(onContext(V134, { request: { resource: 'events' }, workedOut }))[1]).toBe(
-      'The keys are not counted: our request to count the keys failed (403 Forbidden).',
+      'etcd\'s pages are not worked out: our request to count the keys failed (403 Forbidden).',
     );
-    expect(keysOf(onContext(V134, { workedOut }))).toEqual(['0 keys']);
+    const cached = onContext(V134, { workedOut });
+    expect(keysOf(cached)).toEqual(['0 keys']);
+    expect(planTexts(cached)[1]).toContain('403 Forbidden');
   });
 
   it("names no cache for a resource that is not built in and has other tokens than etcd's", () => {

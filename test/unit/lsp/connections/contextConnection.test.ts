@@ -194,12 +194,13 @@ it('sends only the list, and counts keys when asked: twice, then once for the ne
   const position = { listId: 'list', continueToken: total.continue, rows: 300 };
   await listOnAnySource(client, events, { listId: 'next', position });
   expect(sent() - before).toBe(2);
-  const { lists, summary } = await client.request('etcdList/etcdCost', { listId: 'next' });
+  const { lists, plan } = await client.request('etcdList/etcdCost', { listId: 'next' });
   expect(lists.map(({ etcd, ownRequests }) => [etcd?.keys, ownRequests.length])).toEqual([
     [1000, 2],
     [700, 1],
   ]);
-  expect(summary).toBe('Kubernetes 1.37 serves this list from etcd by default.');
+  expect(plan).toMatchObject({
+ got: { rows: 600, pages: 2 }, yours: { lane: { is: 'exact', work: { keys: 600, requests: 2 } } } });
   await client.request('etcdList/etcdCost', { listId: 'list' });
   expect(sent() - before).toBe(5);
 });
@@ -215,21 +216,11 @@ it.each([
     const { client } = await connect(metrics);
     await listOnAnySource(client, { resource: 'events', limit: '300' });
     expect(await client.request('etcdList/etcdCost', { listId: 'list' })).toMatchObject({
-      summary: expect.stringMatching(
-        /^Kubernetes 1\.37 serves this list from etcd by default\./,
-      ) as string,
-      isFromEtcd: true,
+      plan: { yours: { version: '1.37', whyEtcd: 'noCache' } },
       isMetricsForbidden,
     });
   },
 );
-
-it("states etcd's requests and keys if no chart shows them", async () => {
-  const { client } = await connect(403);
-  await listOnAnySource(client, { resource: 'events', limit: '300' });
-  const cost = await client.request('etcdList/etcdCost', { listId: 'list', hasChart: false });
-  expect(cost.summary).toContain('There, it takes 1 request and 300 keys.');
-});
 
 it('works out no pages for a run whose earlier page did not succeed', async () => {
   const { client } = await connect(LISTS);
@@ -239,7 +230,6 @@ it('works out no pages for a run whose earlier page did not succeed', async () =
   await listOnAnySource(client, events, { listId: 'next', position });
   expect(await client.request('etcdList/etcdCost', { listId: 'next' })).toEqual({
     lists: [],
-    summary: expect.stringContaining('interrupted') as string,
   });
 });
 
@@ -300,7 +290,7 @@ it.each(['300', '2000'])('works out what the watch cache scanned, with limit %s'
   const { client } = await connect(403);
   await listOnAnySource(client, { resource: 'services', labelSelector: 'team=pay', limit });
   const cost = await client.request('etcdList/etcdCost', { listId: 'list' });
-  expect(cost).toMatchObject({ scanned: 1000 });
+  expect(cost.plan?.yours?.lane).toMatchObject({ work: { scanned: 1000 } });
 });
 
 it.each([true, false])(
@@ -313,8 +303,7 @@ it.each([true, false])(
       limit: '2000',
     });
     expect(await client.request('etcdList/etcdCost', { listId: 'list', hasChart })).toMatchObject({
-      scanned: 1000,
-      cluster: { server: 'Kubernetes 1.37.1 (from context Production)' },
+      plan: { yours: { server: 'Kubernetes 1.37.1 (from context Production)', lane: { work: { scanned: 1000 } } } },
     });
   },
 );
@@ -325,7 +314,7 @@ it("prices a run for the setting's version if the server hides its own", async (
   await client.request('etcdList/connectContext', { context: 'prod' });
   await listOnAnySource(client, { resource: 'services', limit: '300' });
   const cost = await client.request('etcdList/etcdCost', { listId: 'list' });
-  expect(cost.summary).toContain('Kubernetes 1.30 serves this list from etcd');
+  expect(cost.plan?.yours).toMatchObject({ version: '1.30', lane: { work: { servedBy: 'etcd' } } });
 });
 
 it('ranks a list although /metrics never ends', { timeout: 20_000 }, async () => {
@@ -334,6 +323,6 @@ it('ranks a list although /metrics never ends', { timeout: 20_000 }, async () =>
   await client.request('etcdList/connectContext', { context: 'prod' });
   await listOnAnySource(client, { resource: 'events', limit: '300' });
   const cost = await client.request('etcdList/etcdCost', { listId: 'list', hasChart: false });
-  expect(cost.cluster?.cases[0]?.work.keys).toBe(300);
+  expect(cost.plan?.yours?.lane).toMatchObject({ work: { keys: 300 } });
   expect(await client.request('etcdList/status', null)).toMatchObject({ probing: true });
 });

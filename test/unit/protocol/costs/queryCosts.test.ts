@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders } from '#protocol/costs/queryLeaders';
-import type { CostPlan, KnownLane, Lane, UnknownLane } from '#protocol/costs/costPlan';
+import type { CostPlan, Lane, UnknownLane } from '#protocol/costs/costPlan';
+import { exactLane } from '#test/costPlans';
 
 const SERVER = 'Kubernetes 1.34.3 (from etcd)';
 const FOR_SERVER = `For ${SERVER}, with default settings:`;
@@ -17,18 +18,13 @@ interface Work {
   readonly scanned?: number;
 }
 
-const exact = (work: Work): KnownLane => ({
-  is: 'exact',
-  work: { servedBy: work.keys === 0 && !work.requests ? 'cache' : 'etcd', ...work },
-});
-
 const onServer = (lane: Lane, server = SERVER): Partial<CostPlan> => ({
   yours: { server, settings: 'defaults', lane },
 });
 
-const known = (work: Work): Partial<CostPlan> => onServer(exact(work));
+const known = (work: Work): Partial<CostPlan> => onServer(exactLane(work));
 
-const ours = (work: Work): Partial<CostPlan> => ({ ran: 'uncached', uncached: exact(work) });
+const ours = (work: Work): Partial<CostPlan> => ({ ran: 'uncached', uncached: exactLane(work) });
 
 const around = (likely: number) => ({ likely, low: likely * 0.8, high: likely * 1.5 });
 
@@ -39,15 +35,15 @@ const RANGES = [{ to: '1.30' }, { from: '1.31', to: '1.33' }, { from: '1.34' }];
 function byVersion(...works: (Work | undefined)[]): Partial<CostPlan> {
   const cases = works.map((work, index) => ({
     versions: RANGES[index]!,
-    lane: work ? exact(work) : UNCOUNTED,
+    lane: work ? exactLane(work) : UNCOUNTED,
   }));
   return onServer({ is: 'eitherOr', on: 'version', cases }, '');
 }
 
 function eitherOr(keys: number): Partial<CostPlan> {
   const cases = [
-    { hasSnapshot: true, lane: exact({ keys: 0, scanned: 9 }) },
-    { hasSnapshot: false, lane: exact({ keys, scanned: 9 }) },
+    { hasSnapshot: true, lane: exactLane({ keys: 0, scanned: 9 }) },
+    { hasSnapshot: false, lane: exactLane({ keys, scanned: 9 }) },
   ];
   return onServer({ is: 'eitherOr', on: 'recentWrite', cases });
 }

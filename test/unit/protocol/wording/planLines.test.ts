@@ -51,7 +51,7 @@ it('draws a lane for the server and one for our run', () => {
 it('dashes an either-or, and wraps what arrived to fit', () => {
   expect(drawPlan(eitherOr, { columns: 80 })).toEqual([
     'etcd ╌╌╌╌ 0 or ~3,890 keys ╌╌╌> Your API server 1.34 ────────> 420 Pods',
-    '         for pages 2 to 14      scans 20,000 or 3,035          14 pages · 1.5 MB',
+    '          for pages 2 to 14     scans 20,000 or 3,035          14 pages · 1.5 MB',
     '                                                               601 ms',
   ]);
 });

@@ -95,7 +95,8 @@ async function listed(api: Api, needsColumns = false) {
   const note = planNote({ ran: 'yours', state: 'done', got: {}, ...lanes })?.text;
   const { why, message } = workedOut;
   const isCached = servedByOf(lanes.yours?.lane) === 'cache';
-  return { why, summary: note ?? (isCached ? 'from its watch cache by default.' : ''), message };
+  const summary = `${isCached ? 'From its watch cache by default.' : ''} ${note ?? ''}`.trim();
+  return { why, summary, message };
 }
 
 async function explained(api: Api): Promise<string> {
