@@ -23,11 +23,11 @@ const under = await clusterUnderTest();
 const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['each command names its own source', / --(?:context|snapshot)=[^\s"]+/g],
   ['only etcd measures its pages', /^(?: *(?:request|\d+) {2}|and \d+ more request).*\n/gm],
+  ['each source has its own cost', /^.*(?:evaluated :| · |would have needed|worked out).*\n/gm],
   [
-    'each source has its own cost',
-    /^.*(?:evaluated :| · |would have needed|worked out).*\n/gm,
+    "`test/costs` checks what is said of the user's API server",
+    /^(?:Your API server|This run|A server without a watch cache|With resourceVersion=0, its watch cache)\b.*\n/gm,
   ],
-  ["`test/costs` checks what is said of the user's API server", /^(?:Your API server|This run|A server without a watch cache|With resourceVersion=0, its watch cache)\b.*\n/gm],
   ['only etcd is searched by reading CRDs', /^note: reading .*CRDs? .*\n/gm],
   ['only an API server converts built-in objects', /^note: showing the stored version .*\n/gm],
   ['an API server hides the stored version', /^note: .* stored as .*\n/gm],

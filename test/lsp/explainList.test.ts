@@ -129,39 +129,16 @@ it('reads nothing by default, and only a bounded sample when asked to measure', 
 });
 
 it.each([
-  [
-    '1.38',
-    'pods',
-    '',
-    /^Kubernetes 1\.38 \(assumed\) answers this list from its watch/,
-  ],
-  [
-    '1.38',
-    'events',
-    '',
-    /^Kubernetes 1\.38 .* from etcd.* Events have no watch cache by default/,
-  ],
-  [
-    '1.33',
-    'pods',
-    '',
-    /^Kubernetes 1\.33 \(from setting .* Later pages come from etcd\.$/,
-  ],
+  ['1.38', 'pods', '', /^Kubernetes 1\.38 \(assumed\) answers this list from its watch/],
+  ['1.38', 'events', '', /^Kubernetes 1\.38 .* from etcd.* Events have no watch cache by default/],
+  ['1.33', 'pods', '', /^Kubernetes 1\.33 \(from setting .* Later pages come from etcd\.$/],
   ['1.30', 'pods', '', /^Kubernetes 1\.30 .* from etcd.* cannot paginate/],
   ['1.38', 'pods', 'a in (b', /^Kubernetes .* refuses this request with 400 /],
-  [
-    '1.38',
-    '/registry/pods/',
-    '',
-    /^etcd answers this list, because a key prefix /,
-  ],
+  ['1.38', '/registry/pods/', '', /^etcd answers this list, because a key prefix /],
 ] as const)('says whether %s reads etcd for %s %s', async (version, resource, labels, text) => {
   const client = await server.start({ kubernetesVersion: version });
   const asked = query({ resource, labelSelector: labels, limit: '100' });
-  const { summary } = await client.request(
-    'etcdList/explainList',
-    params({ query: asked }),
-  );
+  const { summary } = await client.request('etcdList/explainList', params({ query: asked }));
   expect(summary.answer).toMatch(text);
 });
 

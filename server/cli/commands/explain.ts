@@ -39,7 +39,8 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
     .finally(() => inputs.close());
   const width = lineWidth(context.rows);
   const layout = { width, drawingColumns: drawingColumns(context.rows, context.env) };
-  const print = (): string => withoutWebTokens(explainOutput(results, paste, { ...plan, ...layout }));
+  const print = (): string =>
+    withoutWebTokens(explainOutput(results, paste, { ...plan, ...layout }));
   await context.rows.write(await interruptible(print, context.signal));
   handOver(context, () => ({ kind: 'explain', document: explainAnswers(results, paste, plan) }));
   return ExitCode.done;

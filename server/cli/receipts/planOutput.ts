@@ -33,5 +33,8 @@ export function planOutput(plan: CostPlan, { notes, env, style }: Context): Plan
   const advice = note?.offersCounters ? wrap('To measure it, add --server-counters.') : [];
   if (drawing === undefined)
     return { lines: [...planTexts(plan).flatMap(wrap), ...advice], isDrawn: false };
-  return { lines: [...wrap(planLead(plan)), ...drawing, ...wrap(note?.text), ...advice], isDrawn: true };
+  return {
+    lines: [...wrap(planLead(plan)), ...drawing, ...wrap(note?.text), ...advice],
+    isDrawn: true,
+  };
 }

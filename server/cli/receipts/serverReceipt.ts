@@ -159,7 +159,13 @@ function pagesCaption(workedOut: WorkedOut): string[] {
 /** The documented fields of `workedOut`. */
 function workedOutJson({ etcd, why, message, ownRequests }: WorkedOut, plan: CostPlan): object {
   const summary = planTexts(plan).join(' ');
-  return { ...(etcd && { etcd }), ...(why && { why }), ...(message && { message }), ownRequests, summary };
+  return {
+    ...(etcd && { etcd }),
+    ...(why && { why }),
+    ...(message && { message }),
+    ownRequests,
+    summary,
+  };
 }
 
 const UNKNOWN = { etcd: null, watchCache: null } as const;

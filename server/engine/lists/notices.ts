@@ -61,4 +61,3 @@ export function readingNotices(
 
   return notices;
 }
-

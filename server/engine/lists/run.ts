@@ -74,7 +74,7 @@ export async function runList(
     totals.measured(record);
   }
 
-  noteRequest(list, handlers, options);
+  noteRequest(list, handlers);
   const { stream, skipUnreadable, name, toEnd } = list.request;
 
   // Skipping the one named object would report it as not found.
@@ -131,7 +131,7 @@ export async function runList(
 }
 
 /** Sends the notices that follow from the request alone, before anything is read. */
-function noteRequest(list: PreparedList, handlers: ListHandlers, { servedFrom }: RunOptions): void {
+function noteRequest(list: PreparedList, handlers: ListHandlers): void {
   for (const notice of readingNotices(list.options, list.request)) handlers.notice(notice);
 
   // With a namespace in the field selector, later pages can lose or repeat rows (rule N1).

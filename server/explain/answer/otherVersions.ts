@@ -37,7 +37,11 @@ function wayText(plans: Plans | undefined): string {
 }
 
 /** One sentence for each range of versions that serves the list in its own way. */
-function versionCaseTexts(asked: ExplainRequest, facts: ServerFacts, known: KnownObjects): string[] {
+function versionCaseTexts(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  known: KnownObjects,
+): string[] {
   const worded = versionCases(facts).map(({ versions, oldest }) => ({
     versions,
     text: wayText(plansOf(asked, oldest, known)),

@@ -26,5 +26,11 @@ export function planOfRequest(
   };
   const { kind: one, resource = '' } = findResource(asked.resource)?.resource ?? {};
   const names = one ? { kind: { one, many: pluralKind(one, resource) } } : {};
-  return { ran: 'neither', state: 'done', ...names, got, yours: yourServer(asked, facts, { known }) };
+  return {
+    ran: 'neither',
+    state: 'done',
+    ...names,
+    got,
+    yours: yourServer(asked, facts, { known }),
+  };
 }

@@ -1,7 +1,7 @@
 /** Fills the cost plan of a list that has run, on any source. */
 import { sum } from '#common/collections/sum';
-import type { EtcdReader } from '#engine/etcd/interfaces';
 import { readCompactRevision } from '#engine/store/cache/compaction';
+import type { EtcdAccess } from '#engine/sources/source';
 import type { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
 import { activeFilters } from '#engine/lists/request';
@@ -33,7 +33,7 @@ const COMPACTION_LAG_MS = 5 * 60_000;
 export interface OwnRun {
   readonly pageEnds: PageEnds;
   /** To read the revision of its last compaction, if that decides who serves the later pages. */
-  readonly etcd: EtcdReader;
+  readonly etcd: EtcdAccess['reader'];
   readonly signal: AbortSignal;
 }
 
@@ -53,7 +53,8 @@ export async function serverOfOwnRun(
 
   // Our run has counted the keys of the wrong etcd.
   const message = otherEtcdOf(asked, facts);
-  if (message !== undefined) return serverWithout(facts, { is: 'unknown', why: 'otherEtcd', message });
+  if (message !== undefined)
+    return serverWithout(facts, { is: 'unknown', why: 'otherEtcd', message });
   if (run === undefined) return yourServer(asked, facts, { known: {} });
 
   const { keys, ends, showsMatches, pages, newestRevision } = run.pageEnds;
@@ -140,7 +141,8 @@ function seenThroughServer(asked: ExplainRequest, { total, lists }: ServedRun): 
   // A list with `resourceVersion=0` has no pages. Without a selector, its rows are all of its range.
   const isWholeRange = why === 'anyRevision' && total.continue === '' && !isFiltered;
   if (isWholeRange) return { ...shown, known: known(total.returned) };
-  if (why !== undefined) return { ...shown, known: {}, uncounted: { why, ...(message && { message }) } };
+  if (why !== undefined)
+    return { ...shown, known: {}, uncounted: { why, ...(message && { message }) } };
 
   const keys = lists[0]?.workedOut.etcd?.keys ?? 0;
   const ends = pageEndsOf(lists, Number(asked.limit));
@@ -173,7 +175,8 @@ function pageEndsOf(lists: readonly ServedList[], limit: number): Checkpoint[] {
   for (const { workedOut, returned } of lists) {
     const { keys, matched } = ends.at(-1) ?? { keys: 0, matched: 0 };
     const { firstPageKeys, etcd } = workedOut;
-    if (firstPageKeys !== undefined) ends.push({ keys: keys + firstPageKeys, matched: matched + limit });
+    if (firstPageKeys !== undefined)
+      ends.push({ keys: keys + firstPageKeys, matched: matched + limit });
     ends.push({ keys: keys + (etcd?.evaluated ?? 0), matched: matched + returned });
   }
 

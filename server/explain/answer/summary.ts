@@ -118,7 +118,9 @@ export function summarize(subject: Subject): Summary {
   const otherEtcd = otherEtcdOf(asked, facts);
   const warnings = [customFieldText(plan, basis), failure];
   const otherEtcdNote = otherEtcd && otherEtcdText(otherEtcd);
-  const answer = [olderServerText(plan), ...warnings, served, otherEtcdNote].filter(Boolean).join(' ');
+  const answer = [olderServerText(plan), ...warnings, served, otherEtcdNote]
+    .filter(Boolean)
+    .join(' ');
   const costs = costLines(plan, cost, sent?.bytes);
   if (isLoggedRange(asked))
     return {

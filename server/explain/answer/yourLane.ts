@@ -130,7 +130,11 @@ function predictedLane(asked: ExplainRequest, facts: ServerFacts, seen: Seen): L
     const first = laneOnVersion(asked, oldest, seen);
     const last = laneOnVersion(asked, newest, seen);
     const ofFirst: readonly LaneCase[] = first.is === 'eitherOr' ? first.cases : [{ lane: first }];
-    return ofFirst.map((each) => ({ ...each, versions, lane: joined(each.lane, last) ?? each.lane }));
+    return ofFirst.map((each) => ({
+      ...each,
+      versions,
+      lane: joined(each.lane, last) ?? each.lane,
+    }));
   });
 
   // The version does not matter if etcd sends the same on each.
@@ -139,7 +143,9 @@ function predictedLane(asked: ExplainRequest, facts: ServerFacts, seen: Seen): L
   if (common !== undefined) return common;
 
   const isOneRange = new Set(cases.map(({ versions }) => versions)).size === 1;
-  return isOneRange ? laneOnVersion(asked, versionCases(facts)[0]?.oldest ?? facts, seen) : { is: 'eitherOr', on: 'version', cases };
+  return isOneRange
+    ? laneOnVersion(asked, versionCases(facts)[0]?.oldest ?? facts, seen)
+    : { is: 'eitherOr', on: 'version', cases };
 }
 
 /** One lane for two that differ at most in their scans. Undefined if etcd sends other keys. */
@@ -227,8 +233,7 @@ function priced(plan: CostedPlan, seen: Seen): OneLane {
   }
 
   // The likely figures then assume that nothing matches, so only their range is true.
-  if (work.isWorstCase)
-    return knownLane(servedBy, { keys: { ...keys, doubt: 'wide' }, scanned });
+  if (work.isWorstCase) return knownLane(servedBy, { keys: { ...keys, doubt: 'wide' }, scanned });
   if (seen.extremes === undefined) return knownLane(servedBy, { keys, requests, scanned });
 
   const others = seen.extremes.map((known) => knownWork(plan, known));

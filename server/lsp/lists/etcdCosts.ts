@@ -130,7 +130,11 @@ export class EtcdCosts {
     const { serverOfOwnRun } = await import('#explain/answer/planOfRun');
     const facts = connectionFacts(this.deps.holder, this.deps.settings.current);
     const etcd = connection.requireEtcd('receipt').reader;
-    const yours = await serverOfOwnRun(prepared, facts, { pageEnds, etcd, signal: connection.closed });
+    const yours = await serverOfOwnRun(prepared, facts, {
+      pageEnds,
+      etcd,
+      signal: connection.closed,
+    });
     return { ...measured, ...(yours && { yours }) };
   }
 }

@@ -2,8 +2,22 @@
 import { counted, thousands } from '#common/text/numbers';
 import { joinAlikeCases, versionsText } from '../wording/planFigures';
 import { nearestVersionText } from '../wording/planSentences';
-import { casesOf, isKnown, otherEtcdIn, type Lane, type VersionRange, type YourServer } from './costPlan';
-import { newestLane, ownLane, resourceText, rowsOf, type LaneOf, type QueryCostRow } from './queryCosts';
+import {
+  casesOf,
+  isKnown,
+  otherEtcdIn,
+  type Lane,
+  type VersionRange,
+  type YourServer,
+} from './costPlan';
+import {
+  newestLane,
+  ownLane,
+  resourceText,
+  rowsOf,
+  type LaneOf,
+  type QueryCostRow,
+} from './queryCosts';
 import { laneOn, rankedFigure, versionRangesOf } from './rankedFigure';
 
 export interface LeadingLine {
@@ -111,7 +125,11 @@ function leaderText(
   const ranked = queries.flatMap((query) => {
     const figure = rankedFigure(laneOf(query), name);
     if (figure === undefined) return [];
-    return { ...figure, query, named: `line ${query.line}, ${resourceText(query)}, ${figure.text}` };
+    return {
+      ...figure,
+      query,
+      named: `line ${query.line}, ${resourceText(query)}, ${figure.text}`,
+    };
   });
   const largest = Math.max(0, ...ranked.map(({ value = 0 }) => value));
   const [first, ...tied] = ranked.filter(({ value }) => value === largest && largest > 0);
@@ -153,6 +171,7 @@ function otherEtcdLines(queries: readonly QueryCostRow[]): string[] {
 /** 0 keys alone say that a watch cache answered, but not what it scanned. */
 function hasFigure(lane: Lane | undefined): boolean {
   if (lane === undefined) return false;
+
   return casesOf(lane).every(
     (each) => isKnown(each) && (each.work.servedBy !== 'cache' || each.work.scanned !== undefined),
   );

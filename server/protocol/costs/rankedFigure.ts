@@ -34,7 +34,9 @@ export function versionRangesOf(lane: Lane | undefined): VersionRange[] {
   const cases = lane?.is === 'eitherOr' && lane.on === 'version' ? lane.cases : [];
 
   // A range with two cases is named once.
-  return cases.flatMap(({ versions, hasSnapshot }) => (versions && hasSnapshot !== false ? versions : []));
+  return cases.flatMap(({ versions, hasSnapshot }) =>
+    versions && hasSnapshot !== false ? versions : [],
+  );
 }
 
 /** What a lane is on one range of versions. Default: the newest. */

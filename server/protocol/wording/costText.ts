@@ -69,7 +69,11 @@ export function receiptLines(
 }
 
 /** The totals of a list through an API server: its counters, and what we measured unless a drawn plan has that. */
-export function servedLines(total: ServedTotal, form?: ServedPage['form'], isDrawn = false): string[] {
+export function servedLines(
+  total: ServedTotal,
+  form?: ServedPage['form'],
+  isDrawn = false,
+): string[] {
   const { etcd, watchCache, otherLists = 0 } = total.counts ?? {};
   const lines: string[] = [];
   if (etcd) {

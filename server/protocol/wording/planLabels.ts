@@ -13,7 +13,18 @@ import {
   type UnknownLane,
   type YourServer,
 } from '../costs/costPlan';
-import { alternatives, amountOf, amountText, isWide, KEYS, nounFor, rangeOver, rowNoun, sizeOf, versionsText } from './planFigures';
+import {
+  alternatives,
+  amountOf,
+  amountText,
+  isWide,
+  KEYS,
+  nounFor,
+  rangeOver,
+  rowNoun,
+  sizeOf,
+  versionsText,
+} from './planFigures';
 import { uncachedSentence, yourSentence } from './planSentences';
 
 /** What a server does, in three parts, so that the figure can be bold: `scans `, `3,035`, ` in cache`. */

@@ -98,6 +98,7 @@ function unknownKeysText(plan: CostPlan, { reads }: UnknownLane): string {
   if (reads === 'all') return `all ${many} from etcd`;
   if (reads === 'onePage') return 'one page of keys from etcd';
   if (reads === 'untilFull') return `${many} from etcd until the page is full`;
+
   return reads === 'laterPages'
     ? 'its later pages from etcd'
     : 'an unknown number of keys from etcd';
@@ -177,8 +178,7 @@ export function planNote(plan: CostPlan): PlanNote | undefined {
 
   const reason = lane.is === 'unknown' ? reasonText(lane) : '';
   if (reason !== '') return { text: reason };
-  if (yours.mayBeAggregated)
-    return { text: NOT_IF_AGGREGATED };
+  if (yours.mayBeAggregated) return { text: NOT_IF_AGGREGATED };
   if (yours.whyEtcd === 'oldEtcd')
     return { text: 'Its watch cache serves such lists only with etcd 3.4.31, 3.5.13 or later.' };
   if (yours.whyEtcd === 'unexpected')

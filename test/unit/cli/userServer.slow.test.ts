@@ -78,10 +78,13 @@ it('counts later pages from where the pages of our run ended', async () => {
 it.each([
   ['at or before', '1', 'settings) would read no keys from etcd'],
   ['after', '999999', 'otherwise it would read 90 keys from etcd'],
-])('says who serves later pages on 1.34 if etcd was compacted %s the last write', async (_, compacted, said) => {
-  const run = await etcdWith({ ...serverPod('a', 'v1.34.3'), [COMPACTED]: compacted });
-  expect(await run(`get ${EDGE} --chunk-size=10`)).toContain(said);
-});
+])(
+  'says who serves later pages on 1.34 if etcd was compacted %s the last write',
+  async (_, compacted, said) => {
+    const run = await etcdWith({ ...serverPod('a', 'v1.34.3'), [COMPACTED]: compacted });
+    expect(await run(`get ${EDGE} --chunk-size=10`)).toContain(said);
+  },
+);
 
 it('says who serves resourceVersion=0, and that only a cache ignores its limit', async () => {
   const run = await etcdWith(serverPod('a', 'v1.34.3'));

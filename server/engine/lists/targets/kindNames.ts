@@ -1,10 +1,9 @@
 import { pluralKind } from '#engine/kube/resources/pluralKind';
-import type { KindNames } from '#protocol/model';
 import { kindOf, type ListTarget } from './target';
 
 export function kindNames(
   target: Pick<ListTarget, 'kind' | 'name' | 'groupResource' | 'objectKind'>,
-): KindNames | undefined {
+): { readonly one: string; readonly many: string } | undefined {
   if (target.kind !== 'objects') return undefined;
 
   const one = kindOf(target);

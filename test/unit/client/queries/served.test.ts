@@ -101,9 +101,15 @@ const about6 = { likely: 6, low: 5, high: 8 };
 it.each([
   ['1 request to the API server', undefined],
   ['1 request to the API server', costing({ is: 'unknown', why: 'timeout' })],
-  ['API server: ~6 keys from etcd', costing({ is: 'about', work: { servedBy: 'etcd', keys: about6 } })],
+  [
+    'API server: ~6 keys from etcd',
+    costing({ is: 'about', work: { servedBy: 'etcd', keys: about6 } }),
+  ],
   ['API server: 240 scanned', costing(exactLane({ keys: 0, scanned: 240 }))],
-  ['API server: 9 keys from etcd and 3,003 scanned', costing(exactLane({ keys: 9, scanned: 3003 }))],
+  [
+    'API server: 9 keys from etcd and 3,003 scanned',
+    costing(exactLane({ keys: 9, scanned: 3003 })),
+  ],
   ['API server: no keys from etcd', costing(exactLane({ keys: 0 }))],
   ['API server: 0 or 9 keys from etcd', costing({ is: 'eitherOr', on: 'recentWrite', cases })],
   ['API server: depends on the version', costing({ is: 'eitherOr', on: 'version', cases })],

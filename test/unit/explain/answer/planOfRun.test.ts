@@ -105,7 +105,7 @@ describe('one page on a context', () => {
   it('says why the keys of Events are unknown, but needs no count to know that a cache reads none', () => {
     const workedOut = { why: 'failed', message: '403 Forbidden.', ownRequests: [] } as const;
     expect(planTexts(onContext(V134, { request: { resource: 'events' }, workedOut }))[1]).toBe(
-      'etcd\'s pages are not worked out: our request to count the keys failed (403 Forbidden).',
+      "etcd's pages are not worked out: our request to count the keys failed (403 Forbidden).",
     );
     const cached = onContext(V134, { workedOut });
     expect(keysOf(cached)).toEqual(['0 keys']);
@@ -169,17 +169,20 @@ describe('later pages on a context', () => {
     return onContext(server, { request, total, workedOut });
   }
 
-  it.each(['pods', 'secrets'])('have both figures on 1.34, whatever the name %s suggests', (resource) => {
-    const plan = walk(V134, {}, { resource });
-    expect(plan.yours?.lane).toMatchObject({
-      on: 'recentWrite',
-      cases: [
-        { hasSnapshot: true, lane: { work: { keys: { high: 0 } } } },
-        { hasSnapshot: false, lane: { work: { keys: { low: 900, high: 1850 } } } },
-      ],
-    });
-    expect(keysOf(plan)).toEqual([expect.stringMatching(/^0 or ~1,\d\d0 keys$/)]);
-  });
+  it.each(['pods', 'secrets'])(
+    'have both figures on 1.34, whatever the name %s suggests',
+    (resource) => {
+      const plan = walk(V134, {}, { resource });
+      expect(plan.yours?.lane).toMatchObject({
+        on: 'recentWrite',
+        cases: [
+          { hasSnapshot: true, lane: { work: { keys: { high: 0 } } } },
+          { hasSnapshot: false, lane: { work: { keys: { low: 900, high: 1850 } } } },
+        ],
+      });
+      expect(keysOf(plan)).toEqual([expect.stringMatching(/^0 or ~1,\d\d0 keys$/)]);
+    },
+  );
 
   it.each([
     ['4 minutes before the reply', 96, 'cache'],

@@ -200,7 +200,9 @@ it('sends only the list, and counts keys when asked: twice, then once for the ne
     [700, 1],
   ]);
   expect(plan).toMatchObject({
- got: { rows: 600, pages: 2 }, yours: { lane: { is: 'exact', work: { keys: 600, requests: 2 } } } });
+    got: { rows: 600, pages: 2 },
+    yours: { lane: { is: 'exact', work: { keys: 600, requests: 2 } } },
+  });
   await client.request('etcdList/etcdCost', { listId: 'list' });
   expect(sent() - before).toBe(5);
 });
@@ -303,7 +305,12 @@ it.each([true, false])(
       limit: '2000',
     });
     expect(await client.request('etcdList/etcdCost', { listId: 'list', hasChart })).toMatchObject({
-      plan: { yours: { server: 'Kubernetes 1.37.1 (from context Production)', lane: { work: { scanned: 1000 } } } },
+      plan: {
+        yours: {
+          server: 'Kubernetes 1.37.1 (from context Production)',
+          lane: { work: { scanned: 1000 } },
+        },
+      },
     });
   },
 );

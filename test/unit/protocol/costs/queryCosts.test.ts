@@ -51,13 +51,20 @@ function eitherOr(keys: number): Partial<CostPlan> {
 const leaders = (...queries: QueryCostRow[]): string[] =>
   queryCostLeaders(queries, 'OPTION').map(({ text }) => text);
 
-const events = row(1, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys: around(300), requests: around(7) } }));
+const events = row(
+  1,
+  'events',
+  onServer({ is: 'about', work: { servedBy: 'etcd', keys: around(300), requests: around(7) } }),
+);
 const pods = row(5, 'pods', known({ keys: 0, requests: 0, scanned: 20_000 }));
 const prefix = row(9, '/app/', ours({ keys: 900, requests: 2 }));
 const failed: QueryCostRow = { state: 'failed', line: 12, label: 'a\nb', resource: undefined };
 
 it('scales keys and scans apart, marks estimates, and tells 0 from unknown', () => {
-  const metadata = row(5, 'pods', { ...pods.plan, got: { rows: 2, bytes: 4600, form: 'metadata' } });
+  const metadata = row(5, 'pods', {
+    ...pods.plan,
+    got: { rows: 2, bytes: 4600, form: 'metadata' },
+  });
   expect(queryCostTable([events, metadata, failed])).toEqual([
     'LINE  RESOURCE  STATE   KEYS          SCANNED          ROWS  REQUESTS   BYTES  QUERY',
     '   1  events    done    ~300  ██████        –             2        ~7  4.6 kB  q',
@@ -69,7 +76,10 @@ it('scales keys and scans apart, marks estimates, and tells 0 from unknown', () 
 });
 
 it("keeps our run's keys apart from the API server's", () => {
-  const [header, first, second] = queryCostTable([row(5, 'pods', { ...pods.plan, ...ours({ keys: 450 }) }), prefix]);
+  const [header, first, second] = queryCostTable([
+    row(5, 'pods', { ...pods.plan, ...ours({ keys: 450 }) }),
+    prefix,
+  ]);
   expect(header).toMatch(/ KEYS +SCANNED +THIS RUN +ROWS /);
   expect(first).toMatch(/ pods +0 +20,000 +░+ +450 +███ /);
   expect(second).toMatch(/\/ +– +– +900 +██████ /);

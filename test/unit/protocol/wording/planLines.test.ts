@@ -71,9 +71,15 @@ it('draws only in a terminal that is not dumb', () => {
 
 it('gives each lane its own rows if the cache ignores the limit', () => {
   const yours = { ...server, ignoresLimit: true, lane: cached };
-  const rowsOf = (plan: CostPlan) => drawPlan(plan, { columns: 80 })?.join('\n').match(/(?<=─> )[^>\n]+$/gm);
+  const rowsOf = (plan: CostPlan) =>
+    drawPlan(plan, { columns: 80 })
+      ?.join('\n')
+      .match(/(?<=─> )[^>\n]+$/gm);
   expect(rowsOf({ ...onEtcd, yours })).toEqual(['all matches', '100 Pods']);
-  expect(rowsOf({ ...onEtcd, yours: { ...yours, rows: 20_000 } })).toEqual(['20,000 Pods', '100 Pods']);
+  expect(rowsOf({ ...onEtcd, yours: { ...yours, rows: 20_000 } })).toEqual([
+    '20,000 Pods',
+    '100 Pods',
+  ]);
   expect(yourServerText({ ...onEtcd, yours })).toMatch(/its watch cache ignores the limit\.$/);
 });
 

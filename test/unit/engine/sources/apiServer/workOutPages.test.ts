@@ -117,7 +117,8 @@ it.each<[string, Partial<ListRequest>, object[]]>([
 });
 
 it("counts where a walk's first page ends, and refuses a count that leaves too few keys", async () => {
-  const walk = (after: number) => serve([full('ab'), page('cd'), count(9), count(after)]).list({ toEnd: true });
+  const walk = (after: number) =>
+    serve([full('ab'), page('cd'), count(9), count(after)]).list({ toEnd: true });
   expect(await walk(3)).toMatchObject({ etcd: { keys: 9, evaluated: 9 }, firstPageKeys: 6 });
   expect((await walk(8)).why).toBe('impossibleCount');
 });
@@ -125,8 +126,12 @@ it("counts where a walk's first page ends, and refuses a count that leaves too f
 it('finds the last write that an object shows', () => {
   const managedFields = [{ time: '2026-03-01T10:00:00Z' }, {}, { time: '2026-02-01T10:00:00Z' }];
   const creationTimestamp = '2026-01-01T10:00:00Z';
-  expect(lastWriteOf({ metadata: { creationTimestamp, managedFields } })).toBe('2026-03-01T10:00:00Z');
-  expect(lastWriteOf({ metadata: { creationTimestamp, managedFields: 'x' } })).toBe(creationTimestamp);
+  expect(lastWriteOf({ metadata: { creationTimestamp, managedFields } })).toBe(
+    '2026-03-01T10:00:00Z',
+  );
+  expect(lastWriteOf({ metadata: { creationTimestamp, managedFields: 'x' } })).toBe(
+    creationTimestamp,
+  );
 });
 
 it('gives no pages for a walk if an earlier page has a token but is not full', async () => {
