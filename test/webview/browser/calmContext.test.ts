@@ -56,7 +56,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await footerSays(panel, '100 rows');
     const withRows = await topOf(panel, '.grid-tools');
     steps[1]!();
-    await panel.says(etcdCost.summary);
+    await panel.says(etcdCost.summary!);
     return [withRows - atStart, (await topOf(panel, '.grid-tools')) - withRows];
   }
 
