@@ -15,7 +15,12 @@ import { warn, type Context } from '../context';
 import { describeError } from '../errors/describeError';
 import { ExitCode } from '../exit';
 import { estimated, withResolvedRequest } from '../explain/estimated';
-import { explainAnswers, explainOutput, type Estimated } from '../explain/explainOutput';
+import {
+  explainAnswers,
+  explainOutput,
+  type Estimated,
+  type OutputPlan,
+} from '../explain/explainOutput';
 import { explainQueries, type Explained } from '../explain/explainQueries';
 import { explainScript } from '../explain/script/explainScript';
 import { measureScript } from '../explain/script/measureScript';
@@ -37,14 +42,18 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
       paste,
     }))
     .finally(() => inputs.close());
-  const width = lineWidth(context.rows);
-  const layout = { width, drawingColumns: drawingColumns(context.rows, context.env) };
   const print = (): string =>
-    withoutWebTokens(explainOutput(results, paste, { ...plan, ...layout }));
+    withoutWebTokens(explainOutput(results, paste, withLayout(plan, context)));
   await context.rows.write(await interruptible(print, context.signal));
   handOver(context, () => ({ kind: 'explain', document: explainAnswers(results, paste, plan) }));
   return ExitCode.done;
 }
+
+const withLayout = (plan: ExplainPlan, { rows, env }: Context): OutputPlan => ({
+  ...plan,
+  width: lineWidth(rows),
+  drawingColumns: drawingColumns(rows, env),
+});
 
 /** As for any input without an answer, the exit code is 2 if no line has a price. */
 async function runOnScript(
@@ -55,8 +64,7 @@ async function runOnScript(
 ): Promise<ExitCode> {
   const { requests, unpriced } = await explainScript(kind, plan, context, inputs);
   const script = { requests: await measureScript(requests, plan, inputs, context), unpriced };
-  const width = lineWidth(context.rows);
-  const print = (): string => withoutWebTokens(scriptOutput(script, { ...plan, width }));
+  const print = (): string => withoutWebTokens(scriptOutput(script, withLayout(plan, context)));
   await context.rows.write(await interruptible(print, context.signal));
   handOver(context, () => ({ kind: 'explain', document: rankedAnswers(script, plan) }));
   return requests.length > 0 ? ExitCode.done : ExitCode.usage;

@@ -13,13 +13,15 @@ const MAKE_RULE = /^[\w.%/$()-]+ *:(?!=).*\r?\n\t/m;
 /** A line that scripts have, and neither a pasted command nor its output. */
 const SHELL_LINE =
   /^[ \t]*(?:set -|(?:export|local|echo|cd|sleep|ssh) |(?:if|for|while|until) .*(?:kubectl|; *(?:then|do))|[A-Za-z_]\w*=(?:\S*$|"?\$\()|\w+ ?\(\) *\{|kubectl (?:apply|create|rollout|wait|config) )/m;
+/** Spares most logs the reader of shell. */
+const GET = /\sget\b/;
 const VARIABLE = /\$[\w{(]/;
 const KLOG_LINE = /^[IWEF]\d{4} \d\d:\d\d:/m;
 
 /** The kind of a script that its name or first line shows, if it mentions `kubectl get`. */
 export function declaredScript(path: string, text: string): ScriptKind | undefined {
   const kind = scriptKindOf(path, text);
-  if (kind === undefined) return undefined;
+  if (kind === undefined || !GET.test(text)) return undefined;
 
   const { gets, mentions } = readScript(text, kind);
   return gets.length + mentions.length > 0 ? kind : undefined;
@@ -34,6 +36,8 @@ export function undeclaredScript(
   const isMarkdown = MARKDOWN.test(path);
   const mayBe = ['query', 'request', 'unknown', ...(isMarkdown ? ['manifest', 'error'] : [])];
   if (!mayBe.includes(found) || (KLOG_LINE.test(text) && !isMarkdown)) return undefined;
+
+  if (!GET.test(text)) return undefined;
 
   const kind = isMarkdown ? 'markdown' : guessKind(text);
   const { gets, others } = readScript(text, kind);

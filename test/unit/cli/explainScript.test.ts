@@ -61,15 +61,15 @@ describe('explain SCRIPT', () => {
         .slice(0, 3)
         .map((cells) => cells.slice(0, 4)),
     ).toEqual([
-      ['3', 'events', 'etcd', '~9'],
-      ['5', 'events', 'etcd', '~3'],
+      ['3', 'events', 'etcd', '9'],
+      ['5', 'events', 'etcd', '3'],
       ['2', 'events', 'etcd', 'up to ~12'],
     ]);
     expect(linesOf(stdout).at(-1)).toBe(6);
     for (const line of [
-      'Most keys from etcd: line 3, events, ~9 keys',
-      'Could read more: line 2, events, up to ~12 keys',
-      'Costliest in a loop: line 5, events, ~3 keys, for each pass of the loop on line 4',
+      'Most keys from etcd: line 3, events, 9 keys',
+      'Could lead: line 2, events, up to ~12 keys',
+      'Costliest in a loop: line 5, events, 3 keys, for each pass of the loop on line 4',
       'Line 8: with ssh it may read another cluster, so it is not measured.',
       '  Line 9: its resource is a variable.',
       '  Line 9: it is in a comment.',
@@ -149,9 +149,18 @@ describe('explain SCRIPT', () => {
     const lines = ['kubectl get pods -A -l "app=$1"', 'kubectl get pods -A'];
     const { stdout } = await explain(lines, '--keys=2000', '--kubernetes-version=1.32');
     expect(rowsOf(stdout).map(([line, , , keys]) => [line, keys])).toEqual([
-      ['2', '~1,500'],
+      ['2', '1,500'],
       ['1', 'up to ~1,500'],
     ]);
+  });
+
+  it('ranks a list that the cache or etcd may serve below known figures', async () => {
+    const lines = ['kubectl get pod a', 'kubectl get pods -A', 'kubectl get events -A'];
+    const keysOn = async (...flags: string[]) =>
+      rowsOf((await explain(lines, '--keys=2000', ...flags)).stdout).map(([, , , keys]) => keys);
+    expect(await keysOn('--kubernetes-version=1.34')).toEqual(['2,000', '0 or 1,500', '1']);
+    expect(await keysOn('--kubernetes-version=1.38')).toEqual(['2,000', '0', '0']);
+    expect(await keysOn()).toEqual(['2,000', '0 or 1,500', '0 or 1']);
   });
 
   it('gives a single list the answer that it gets alone', async () => {

@@ -1,8 +1,14 @@
 /** Ranks the requests of a script by what one pass costs. A bound never ranks among known figures. */
 import type { Figure } from '#common/text/estimatedFigure';
+import { thousands } from '#common/text/numbers';
+import { servedByOf, type ServedBy } from '#protocol/costs/costPlan';
+import { laneOn, rankedFigure, type RankedFigure } from '#protocol/costs/rankedFigure';
 import { findBasis } from '#explain/answer/basis';
+import { yourServer } from '#explain/answer/yourLane';
 import { estimateCost } from '#explain/cost/estimateCost';
-import type { RequestCost } from '#explain/cost/model';
+import type { KnownObjects } from '#explain/cost/model';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { isVersionKnown } from '#explain/facts/versionCases';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { parseRequest } from '#explain/ways/parseRequest';
 import { STAND_IN } from '#selectors/language/script/getQueries';
@@ -43,14 +49,12 @@ export interface RankedRequest {
   readonly request: PricedRequest;
   readonly resource: string;
   readonly range: ListRange | undefined;
-  /** `either` depends on whether the watch cache still has the revision of the first page. */
-  readonly servedBy: 'etcd' | 'both' | 'either' | 'cache';
-  /** Keys from etcd. With `either`, if etcd serves. */
-  readonly keys: Figure | undefined;
-  readonly scanned: Figure | undefined;
+  /** `either` depends on the version, or on whether the watch cache still has the first page's revision. */
+  readonly servedBy: ServedBy | 'either';
+  /** Keys from etcd. */
+  readonly keys: RankedFigure | undefined;
+  readonly scanned: RankedFigure | undefined;
   readonly rows: Figure | undefined;
-  /** The namespace or the matches are unknown, so etcd may send fewer keys. */
-  readonly isBound: boolean;
 }
 
 /** The costliest comes first. Leaves out a request that is refused, or that another server answers. */
@@ -71,60 +75,85 @@ function priceRequest(request: PricedRequest): RankedRequest | undefined {
   const isNamespaceUnknown = range?.isNamespaceUnknown === true;
   const asked = isNamespaceUnknown ? { ...written, namespace: '' } : written;
   const { known } = findBasis(asked, facts, stored);
-  const cost = estimateCost(asked, facts, known);
-  if (cost.way === 'refused') return undefined;
+  const { way, sent } = estimateCost(asked, facts, known);
+  if (way === 'refused') return undefined;
 
-  // With unknown matches, the same list without selectors shows how much there is to read.
-  const whole = estimateCost({ ...asked, labelSelector: '', fieldSelector: '' }, facts, known);
-  const keys = keysOnEtcd(cost);
-  const mayUseIndex = asked.fieldSelector !== '';
-  const hasRows = !isNamespaceUnknown && !hasUnknownSelector(asked) && range !== undefined;
-  return {
-    request,
-    resource: asked.resource,
-    range,
-    servedBy: whoServes(cost),
-    keys: keys ?? keysOnEtcd(whole),
-    scanned: cost.scanned ?? (mayUseIndex ? undefined : whole.scanned),
-    rows: hasRows ? cost.sent.objects : undefined,
-    isBound: isNamespaceUnknown || keys === undefined,
-  };
+  const { resource } = asked;
+  if (range === undefined) {
+    const ofGet = priceGet(way === 'watchCache', facts);
+    return { request, resource, range, ...ofGet, scanned: undefined, rows: undefined };
+  }
+
+  const { servedBy, keys, scanned } = priceList(asked, facts, known);
+  if (isNamespaceUnknown) {
+    const bounds = { keys: asBound(keys), scanned: asBound(scanned) };
+    return { request, resource, range, servedBy, ...bounds, rows: undefined };
+  }
+
+  const rows = hasUnknownSelector(asked) ? undefined : sent.objects;
+  return { request, resource, range, servedBy, keys, scanned, rows };
 }
 
-const readsEtcd = ({ way, laterWay = way }: RequestCost): boolean =>
-  way !== 'watchCache' || laterWay !== 'watchCache';
+/** A list's figures as the table of `run` has them. With unknown matches, the list without selectors stands in. */
+function priceList(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  known: KnownObjects,
+): Pick<RankedRequest, 'servedBy' | 'keys' | 'scanned'> {
+  const laneOf = (list: ExplainRequest) => laneOn(yourServer(list, facts, { known }).lane);
+  const own = laneOf(asked);
+  const whole = laneOf({ ...asked, labelSelector: '', fieldSelector: '' });
+  const servedBy = servedByOf(own) ?? 'either';
 
-/** Of two possible costs, those of the one that reads etcd. */
-function keysOnEtcd(cost: RequestCost): Figure | undefined {
-  return (readsEtcd(cost) ? cost : (cost.otherwise?.cost ?? cost)).etcd.keys;
+  // Whatever matches, a list to the end passes every object, unless a field has an index.
+  const ownKeys = rankedFigure(own, 'keys');
+  const wholeKeys = asked.toEnd ? rankedFigure(whole, 'keys') : undefined;
+  const passesAll = asked.toEnd && asked.fieldSelector === '';
+  const scanned =
+    rankedFigure(own, 'scanned') ??
+    (passesAll ? asEstimate(rankedFigure(whole, 'scanned')) : undefined);
+  const readsAll = servedBy === 'etcd' && ownKeys?.value === undefined && wholeKeys !== undefined;
+  const keys = readsAll ? asEstimate(wholeKeys) : (ownKeys ?? asBound(wholeKeys));
+  return { servedBy, keys, scanned };
 }
 
-function whoServes(cost: RequestCost): RankedRequest['servedBy'] {
-  if (cost.otherwise && readsEtcd(cost) !== readsEtcd(cost.otherwise.cost)) return 'either';
-  if (!readsEtcd(cost)) return 'cache';
-  return cost.way === 'watchCache' ? 'both' : 'etcd';
+function priceGet(isCached: boolean, facts: ServerFacts): Pick<RankedRequest, 'servedBy' | 'keys'> {
+  if (!isCached) return { servedBy: 'etcd', keys: { text: '1', value: 1, most: 1 } };
+  if (isVersionKnown(facts)) return { servedBy: 'cache', keys: { text: '0', value: 0, most: 0 } };
+
+  // Only the newest version serves a get from its cache.
+  return { servedBy: 'either', keys: { text: '0 or 1', value: undefined, most: 1 } };
 }
 
-/** Whether the keys are a figure to compare, and no bound or one of two. */
-export const hasKnownKeys = ({ keys, isBound, servedBy }: RankedRequest): boolean =>
-  keys !== undefined && !isBound && servedBy !== 'either';
+function asEstimate(figure: RankedFigure | undefined): RankedFigure | undefined {
+  return figure?.value ? { ...figure, text: `~${thousands(figure.value)}` } : figure;
+}
+
+function asBound(figure: RankedFigure | undefined): RankedFigure | undefined {
+  if (figure === undefined || figure.most === 0) return figure;
+
+  const { most } = figure;
+  return { text: `up to ~${thousands(Math.ceil(most))}`, value: undefined, most };
+}
 
 export const mayReadKeys = ({ keys, servedBy }: RankedRequest): boolean =>
-  servedBy !== 'cache' && keys?.likely !== 0;
+  servedBy !== 'cache' && keys?.most !== 0;
+
+/** The figure by which a list ranks: its keys from etcd, or else its scans. */
+export const mainFigure = (list: RankedRequest): RankedFigure | undefined =>
+  mayReadKeys(list) ? list.keys : list.scanned;
 
 /** Larger numbers rank first, and an earlier one decides before a later one. */
 function rankOf(ranked: RankedRequest): number[] {
-  const { request, range, servedBy, keys, scanned } = ranked;
-  const isOnEtcd = mayReadKeys(ranked);
-  const figure = isOnEtcd ? keys : scanned;
-  const isKnown = isOnEtcd ? hasKnownKeys(ranked) : range?.isNamespaceUnknown === false;
+  const { request, range, servedBy } = ranked;
+  const figure = mainFigure(ranked);
   return [
     range !== undefined,
-    isOnEtcd,
-    figure?.likely !== 0,
+    mayReadKeys(ranked),
+    figure?.most !== 0,
     figure !== undefined,
-    figure !== undefined && isKnown,
-    figure?.likely ?? 0,
+    figure?.value !== undefined,
+    figure?.value ?? figure?.most ?? 0,
     servedBy === 'etcd',
     range?.spansNamespaces === true,
     request.place.loop !== undefined,

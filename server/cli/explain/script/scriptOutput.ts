@@ -6,7 +6,12 @@ import { wrapText } from '#common/text/wrapText';
 import type { JsonValue } from '#engine/kube/decode/jsonValue';
 import { indentedJson } from '#engine/kube/print/json';
 import type { ExplainPlan } from '../../args/explain';
-import { explainAnswers, explainOutput, type ExplainAnswer } from '../explainOutput';
+import {
+  explainAnswers,
+  explainOutput,
+  type ExplainAnswer,
+  type OutputPlan,
+} from '../explainOutput';
 import { NO_PASTE } from '../explainQueries';
 import type { ExplainedScript, Unpriced } from './explainScript';
 import { rangeOf, rankRequests, type PricedRequest } from './rankRequests';
@@ -14,7 +19,6 @@ import { linesText, remarksOn } from './scriptRemarks';
 import { commandText, leadingLines, scriptTable } from './scriptTable';
 
 type PricedScript = ExplainedScript<PricedRequest>;
-type OutputPlan = ExplainPlan & { readonly width: number };
 
 export function scriptOutput(script: PricedScript, plan: OutputPlan): string {
   if (plan.output === 'json')

@@ -2,13 +2,14 @@
 import { maskSecrets } from '#common/secrets/maskSecrets';
 import { barText } from '#common/text/bar';
 import { cellText, truncate } from '#common/text/escape';
-import type { Figure } from '#common/text/estimatedFigure';
 import { UNKNOWN } from '#common/text/figures';
-import { thousands } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
+import { amountText } from '#protocol/wording/planFigures';
 import { serverText } from '#explain/answer/serverText';
-import { hasKnownKeys, mayReadKeys, type RankedRequest } from './rankRequests';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { isVersionKnown } from '#explain/facts/versionCases';
+import { mainFigure, mayReadKeys, type RankedRequest } from './rankRequests';
 import { linesText, loopText } from './scriptRemarks';
 
 const BAR_WIDTH = 6;
@@ -31,24 +32,9 @@ export const commandText = (written: string): string =>
 const resourceText = ({ resource }: RankedRequest): string =>
   cellText(resource.includes('/') ? resource : resource.replace(/\..*/, ''));
 
-const estimateText = (figure: Figure | undefined, before = ''): string => {
-  if (figure === undefined) return UNKNOWN;
-  return figure.high === 0 ? '0' : `${before}~${thousands(Math.round(figure.likely))}`;
-};
-
-function keysText({ keys, isBound, servedBy, range }: RankedRequest): string {
-  if (range === undefined) return servedBy === 'cache' ? '0' : '1';
-  if (isBound) return estimateText(keys, 'up to ');
-  return estimateText(keys, servedBy === 'either' ? '0 or ' : '');
-}
-
-const scannedText = ({ scanned, range }: RankedRequest): string =>
-  estimateText(range && scanned, range?.isNamespaceUnknown ? 'up to ' : '');
-
 /** Returns the header, one line for each request, and the legend. Drops the columns without any figure. */
 export function scriptTable(ranked: readonly RankedRequest[]): string[] {
-  const knownKeys = (each: RankedRequest): number =>
-    hasKnownKeys(each) && each.range ? (each.keys?.likely ?? 0) : 0;
+  const knownKeys = ({ keys, range }: RankedRequest): number => (range && keys?.value) ?? 0;
   const most = ranked.reduce((largest, each) => Math.max(largest, knownKeys(each)), 1);
   const all: { header: string; cell: (each: RankedRequest) => string; isText?: true }[] = [
     { header: 'LINE', cell: (each) => String(lineOf(each)) },
@@ -58,10 +44,10 @@ export function scriptTable(ranked: readonly RankedRequest[]): string[] {
       isText: true,
     },
     { header: 'SERVED BY', cell: ({ servedBy }) => SERVED_BY[servedBy], isText: true },
-    { header: 'KEYS', cell: keysText },
+    { header: 'KEYS', cell: ({ keys }) => keys?.text ?? UNKNOWN },
     { header: '', cell: (each) => barText(knownKeys(each) / most, BAR_WIDTH), isText: true },
-    { header: 'SCANNED', cell: scannedText },
-    { header: 'ROWS', cell: ({ rows }) => estimateText(rows?.doubt ? undefined : rows) },
+    { header: 'SCANNED', cell: ({ scanned }) => scanned?.text ?? UNKNOWN },
+    { header: 'ROWS', cell: ({ rows }) => (rows ? amountText(rows) : UNKNOWN) },
     { header: 'LOOP', cell: ({ request }) => String(request.place.loop ?? '') },
     { header: 'QUERY', cell: ({ request }) => commandText(request.place.written), isText: true },
   ];
@@ -86,21 +72,13 @@ export function leadingLines(ranked: readonly RankedRequest[]): string[] {
   const [first] = lists;
   if (first === undefined) return ['Each priced request gets one object by its name.'];
 
-  const { facts } = first.request;
-  const settings = facts.origins.watchCache.kind === 'assumed' ? 'default settings' : 'its flags';
-  const lines = [
-    `For ${serverText(facts)}, with ${settings}:`,
-    `${titleOf(first)}: ${leaderText(first)}`,
-  ];
-
+  const lines = [serverLine(first.request.facts), `${titleOf(first)}: ${leaderText(first)}`];
   const onEtcd = lists.filter(mayReadKeys);
-  const exceedsFirst = ({ keys }: RankedRequest): boolean =>
-    (keys?.likely ?? 0) > (first.keys?.likely ?? 0);
-  const larger = onEtcd.find(exceedsFirst);
-  if (larger) lines.push(`Could read more: ${leaderText(larger)}`);
+  const rival = onEtcd.find(({ keys }) => (keys?.most ?? 0) > (first.keys?.most ?? 0));
+  if (rival) lines.push(`Could lead: ${leaderText(rival)}`);
 
   const uncounted = onEtcd.filter(({ keys }) => keys === undefined);
-  if (uncounted.length > 0 && first.keys !== undefined && mayReadKeys(first))
+  if (uncounted.length > 0 && first.keys !== undefined)
     lines.push(`No figure, so not compared: ${linesText(uncounted.map(lineOf))}`);
 
   const inLoop = lists.find(({ request }) => request.place.loop !== undefined);
@@ -109,17 +87,25 @@ export function leadingLines(ranked: readonly RankedRequest[]): string[] {
   return lines;
 }
 
+function serverLine(facts: ServerFacts): string {
+  if (!isVersionKnown(facts))
+    return 'For Kubernetes since 1.34; for another, set --kubernetes-version:';
+
+  const settings = facts.origins.watchCache.kind === 'assumed' ? 'default settings' : 'its flags';
+  return `For ${serverText(facts)}, with ${settings}:`;
+}
+
 function titleOf(first: RankedRequest): string {
-  const figure = mayReadKeys(first) ? first.keys : first.scanned;
+  const figure = mainFigure(first);
   if (figure === undefined) return 'Without counts, our guess for the costliest';
-  if (mayReadKeys(first))
-    return hasKnownKeys(first) ? 'Most keys from etcd' : 'May read most from etcd';
-  return 'No priced list reads etcd. Most scanned';
+  if (!mayReadKeys(first)) return 'No priced list reads etcd. Most scanned';
+  return figure.value === undefined ? 'May read most from etcd' : 'Most keys from etcd';
 }
 
 function leaderText(list: RankedRequest): string {
   const name = `line ${lineOf(list)}, ${resourceText(list)}`;
-  if (mayReadKeys(list) && list.keys) return `${name}, ${keysText(list)} keys`;
-  if (!mayReadKeys(list) && list.scanned) return `${name}, ${scannedText(list)} scanned`;
-  return `${name}, served by ${SERVED_BY[list.servedBy]}`;
+  const figure = mainFigure(list);
+  if (figure === undefined) return `${name}, served by ${SERVED_BY[list.servedBy]}`;
+  if (!mayReadKeys(list)) return `${name}, ${figure.text} scanned`;
+  return `${name}, ${figure.text} ${figure.text === '1' ? 'key' : 'keys'}`;
 }

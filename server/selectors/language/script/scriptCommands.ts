@@ -1,4 +1,5 @@
 /** Lists the commands of a script in the order of its text, each with its loop and its cluster. */
+import { firstIndex } from '#common/collections/firstIndex';
 import { literalWord, type ShellWord } from '#common/shell/words';
 import { unmappedText } from '#common/sourceText/mappedText';
 import { contains, type Span } from '#common/sourceText/span';
@@ -76,8 +77,8 @@ function readCommands(
 
   return commands.flatMap((written) => {
     const start = written[0]?.span.start ?? 0;
-    const feeders = fedScripts.filter(({ span }) => contains(span, start));
-    const outer = [...around, ...feeders.flatMap(({ command }) => expand(command))];
+    const fed = fedScripts[firstIndex(fedScripts, ({ span }) => span.end > start)];
+    const outer = fed && contains(fed.span, start) ? [...around, ...expand(fed.command)] : around;
     const at = quotedScriptIndex(written);
     const script = written[at]?.text;
     if (script === undefined || outer.length > MAX_OUTER_WORDS)

@@ -51,7 +51,7 @@ const UNFENCED = /`([^`\n]+)`|^[ \t]*((?:\$ )?(?:kubectl|oc) (?:.*\\\r?\n)*.*)/d
 const SHELL_LANGUAGE =
   /^(?:|(?:ba|k|z)?sh|shell[\w-]*|(?:ba)?sh-session|console|terminal|te?xt|plain\w*|kubectl|cli)$/i;
 /** A command behind a prompt, with the lines that continue it. */
-const PROMPTED = /^[ \t>]*(?:\S+@\S+ ?[$#]|[$%❯]) ((?:.*\\\r?\n)*.*)/dgm;
+const PROMPTED = /^[ \t>]*(?:[\w.[-]+@\S+ ?[$#]|[$%❯]) ((?:.*\\\r?\n)*.*)/dgm;
 /** What the reader is to replace, as in `-n <namespace>`. */
 const PLACEHOLDER = /(?<!<)<[A-Za-z][\w./-]*(?: [\w-]+){0,4}>/g;
 /** The marks of a quotation, or a terminal's prompt for a continued line. */
