@@ -5,8 +5,9 @@ import { rowsCostText } from '#protocol/wording/costText';
 import { notCountedText } from '#protocol/costs/listCost';
 import type { HistoryEntry } from '#protocol/model';
 import { selectionText } from '#protocol/wording/queryText';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed } from '#protocol/costs/served';
-import { serverCountsText } from '#protocol/wording/servedText';
+import { yourSentence } from '#protocol/wording/planSentences';
 
 export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'failed' {
   if (failure === undefined) return 'done';
@@ -80,6 +81,13 @@ export function runTexts(
   };
 }
 
+/** What the run costs the user's API server. Empty if that is unknown. */
+function yourServerText({ total, etcdCost }: HistoryEntry): string {
+  const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done' });
+  const { yours } = plan;
+  return yours && yours.lane.is !== 'unknown' ? yourSentence(plan, yours) : '';
+}
+
 /** Describes a past run's query, source and result. Screen readers read it in place of the row. */
 export function runTooltip(entry: HistoryEntry): string {
   const { at, connection, query, total, failure } = entry;
@@ -94,7 +102,8 @@ export function runTooltip(entry: HistoryEntry): string {
     `${plainText(connection)} · ${timeOfDay(at)}`,
     entry.sentBy === undefined ? '' : `Sent by ${entry.sentBy}`,
     result[runEnding(entry)],
-    isServed(total) ? serverCountsText(total) : notCountedText(total),
+    yourServerText(entry),
+    isServed(total) ? '' : notCountedText(total),
   ]
     .filter((line) => line !== '')
     .join('\n');

@@ -69,7 +69,7 @@ async function startDemo(pods: number, onEnd: (stop: Stop) => void): Promise<str
 const readTotals: Answer = (_file, stderr) => {
   const total = JSON.parse(stderr.trimEnd().split('\n').at(-1)!) as Record<string, number>;
   const { returned = 0, requests = 0, fetched = 0 } = total;
-  return `${counted(returned, 'Pod')} took ${counted(requests, 'request')} · ${counted(fetched, 'key')} read`;
+  return `${counted(returned, 'Pod')} from ${counted(fetched, 'key')} · ${counted(requests, 'request')}`;
 };
 
 function panelCase(name: string, list: PanelList, endpoint: string, timeList: TimeList): Case {
@@ -81,7 +81,10 @@ function panelCase(name: string, list: PanelList, endpoint: string, timeList: Ti
       name: 'the panel',
       run: async () => {
         const { seconds, sentence } = await timeList(list);
-        return { seconds, answer: sentence.split(' · ').slice(0, 2).join(' · ') };
+        return {
+          seconds,
+          answer: sentence.split(' · ').slice(0, 2).join(' · ').replace('stream', 'request'),
+        };
       },
     },
     peers: [

@@ -33,7 +33,7 @@ import type { PanelState } from '../../webview/panel/panelState';
 import { freshRun } from '../../webview/panel/run/run';
 import { Store } from '../../webview/panel/store';
 import { connectNextPage } from '../../webview/panel/views/rows/nextPageKey';
-import { sentenceOf } from '../../webview/panel/run/totalsText';
+import { planText } from '#test/planText';
 import { programs } from '#test/processes/programs';
 import { waitFor } from '#test/waitFor';
 import { FakeMemory } from '../unit/client/support';
@@ -424,7 +424,7 @@ describe("the state of the panel's tab", () => {
   it('of 0.4.0 restores the figures, the chart and the pin', () => {
     const { run, pinned } = open(panelStates['0.4.0']);
     expect(run?.at).toBe(panelStates['0.4.0'].run.entry.at);
-    expect(sentenceOf(run!)).toBe('30 Pods took 1 request · 30 keys read · 60.0 kB · 12 ms');
+    expect(planText(run!)).toBe('30 keys · 1 stream · 60.0 kB → 30 Pods · 12 ms');
     expect(chartContent(run!)?.drawing.pages.map(({ keys }) => keys)).toEqual([10, 20]);
     expect(figureTexts(pinned!)).toEqual(['2 API requests', '60 scanned', '40.0 kB']);
     expect(pinned?.keys).toBe(0);
@@ -445,7 +445,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from VS Code's storage, after two runs of that release on the demo.
   it('of 0.9.0 restores the last and the pinned run, which have no counted keys', () => {
     const { run, pinned } = open(panelStates['0.9.0']);
-    expect(sentenceOf(run!)).toBe('10 Pods took 7 requests · 1,270 keys read · 3.5 MB · 317 ms');
+    expect(planText(run!)).toBe('1,270 keys · 7 requests · 3.5 MB → 10 Pods · 317 ms');
     const pageSizes = chartContent(run!)?.drawing.pages.map(({ keys }) => keys);
     expect(pageSizes).toEqual([10, 20, 40, 80, 160, 320, 640]);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '635 keys', '1.7 MB']);
@@ -456,7 +456,7 @@ describe("the state of the panel's tab", () => {
     const state = panelStates['1.0.0 on an etcd'];
     const { run, pinned } = open(state);
     expect(run).toMatchObject({ requests: state.run.entry.requests, total: state.run.entry.total });
-    expect(sentenceOf(run!)).toBe('5 Pods took 4 requests · 75 keys read · 67.5 kB · 114 ms');
+    expect(planText(run!)).toBe('75 keys · 4 requests · 67.5 kB → 5 Pods · 114 ms');
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 40].map((keys) => ({ keys })),
       pinned: [2, 4, 8, 16].map((keys) => ({ keys })),
@@ -469,8 +469,8 @@ describe("the state of the panel's tab", () => {
     const { run, pinned } = open(state);
     const { pages, total } = state.run.entry;
     expect(run).toMatchObject({ pages, total: { counts: total.counts } });
-    expect(sentenceOf(run!)).toBe(
-      '10 Pods in 2 API requests · 150 keys in 8 etcd requests · 14.4 kB · 284 ms',
+    expect(planText(run!)).toBe(
+      '150 keys · 8 requests · measured → 10 Pods · 2 pages · 14.4 kB · 284 ms',
     );
     expect(figureTexts(figuresOf(run!))).toEqual(['8 etcd requests', '150 keys', '14.4 kB']);
     expect(figureTexts(pinned!)).toEqual(['4 etcd requests', '30 keys', '3.0 kB']);
@@ -479,7 +479,7 @@ describe("the state of the panel's tab", () => {
   it("of 1.1.0 restores etcd's worked-out pages of a run on a context", () => {
     const entry = { ...laterHistory[0], follow: false, isContinued: false };
     const { run } = open({ ...panelStates['1.0.0 on a context'], run: { entry } });
-    expect(sentenceOf(run!)).toBe('5 Pods in 1 request to the API server · 7.2 kB · 156 ms');
+    expect(planText(run!)).toBe('keys unknown → 5 Pods · 7.2 kB · 156 ms');
     expect(chartContent(run!)?.drawing.pages.map(({ keys }) => keys)).toEqual([5, 10, 20, 15]);
   });
 
@@ -493,14 +493,13 @@ describe("the state of the panel's tab", () => {
       pages: [3, 6, 12, 24].map((keys) => ({ keys })),
       pinned: [5, 10, 20, 25].map((keys) => ({ keys })),
     });
-    expect(figureTexts(pinned!)).toEqual(['1 API request', 'reads unknown', '13.1 kB']);
+    expect(figureTexts(pinned!)).toEqual(['1 API request', 'keys unknown', '13.1 kB']);
   });
 
   // The sample is from the same window as storage-1.3.0.json.
-  it("of 1.3.0 restores a context's scanned objects, and a pinned run on an etcd", () => {
+  it("of 1.3.0 restores a context's bars without its guess of who served them, and a pinned run on an etcd", () => {
     const { run, pinned } = open(panelStates['1.3.0']);
-    expect(sentenceOf(run!)).toBe('5 Pods · scanned 60 (worked out) · 7.2 kB · 90 ms');
-    expect(figuresOf(run!).scanned).toBe(60);
+    expect(planText(run!)).toBe('keys unknown → 5 Pods · 7.2 kB · 90 ms');
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 25].map((keys) => ({ keys })),
@@ -515,7 +514,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.4.0.json.
   it("of 1.4.0 restores a run on a context, and the user's pin of a run on an etcd", () => {
     const { run, pinned, isPinAutomatic } = open(panelStates['1.4.0']);
-    expect(figuresOf(run!).scanned).toBe(60);
+    expect(planText(run!)).toMatch(/^keys unknown → 5 Pods · /);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 25].map((keys) => ({ keys })),
@@ -527,7 +526,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.5.0.json.
   it('of 1.5.0 restores a run on a context whose last page is short, and a pinned run', () => {
     const { run, pinned } = open(panelStates['1.5.0']);
-    expect(figuresOf(run!).scanned).toBe(147);
+    expect(planText(run!)).toMatch(/^keys unknown → \d+ Pods · /);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 40, 72].map((keys) => ({ keys })),

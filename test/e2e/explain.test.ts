@@ -33,7 +33,7 @@ async function lines(panel: ListPanel, region: string): Promise<string[]> {
 
 /** Also opens the hidden folds, which appear when the query changes or the figures arrive. */
 async function unfold(panel: ListPanel): Promise<void> {
-  await says(panel, /Your API server: /);
+  await says(panel, /Guide: Make a list cheaper/);
   await panel.frame.locator('.explain-fold').evaluateAll((folds) => {
     for (const fold of folds) fold.setAttribute('open', '');
   });
@@ -110,9 +110,12 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await unfold(panel);
     await says(
       panel,
-      /^This run: .* Why it costs this much Only 1 % of the 19,901 Pods checked match app=nginx, .* up to the cap of 10,000 keys.* Your API server: it depends on the version Before 1\.31, it reads /,
+      /^Cheaper .* Why it costs this much Only 1 % of the 19,901 Pods checked match app=nginx, .* up to the cap of 10,000 keys.* Your API server .* before 1\.31, it would read /,
     );
-    await says(panel, /it scans 19,902 Pods and sends 200\. .* Based on this run: 20,000 keys of /);
+    await says(
+      panel,
+      /scan 19,902 Pods in its watch cache\. .* Based on this run: 20,000 keys of /,
+    );
     await says(panel, / 1 more than this run checked\./);
   });
 
@@ -122,13 +125,10 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.ask({ labels: 'app=nginx', limit: '100' });
     await useKubernetesVersion(code, panel, '1.33');
     expect(await explanationText(panel)).toMatch(
-      /reads etcd for later pages Kubernetes 1\.33 \(from setting .* Later pages come from etcd\./,
+      / 0 keys by default Your API server 1\.33 .* Kubernetes 1\.33 \(from setting /,
     );
     code.server.changeSettings({ 'etcdList.featureGates': { ConsistentListFromCache: false } });
-    await says(
-      panel,
-      /Your API server: reads etcd Kubernetes 1\.33 \(from setting \S+ serves this list from etcd by default: /,
-    );
+    await says(panel, /Your API server 1\.33 does not use its cache /);
     await code.screenshot('1.33 without consistent reads from the cache');
     code.server.changeSettings({ 'etcdList.kubernetesVersion': '1.37' });
     const newest = await says(panel, /Steps of Kubernetes 1\.37 /);

@@ -30,9 +30,10 @@ async function preview(code: Workbench, name: string): Promise<void> {
   await focusedTab(code, name);
 }
 
-async function figures({ totals, region }: ListPanel) {
+async function figures(panel: ListPanel) {
+  const { totals, region } = panel;
   return {
-    sentence: await totals.locator('.sentence').textContent(),
+    sentence: await panel.planText(),
     pinned: await totals.getByRole('table', { name: 'Pinned run' }).textContent(),
     chart: await region('Page sizes').ariaSnapshot(),
   };
@@ -73,7 +74,7 @@ describeVSCode([newestVSCode], { name: 'keep the panel', files, settings }, (wor
     await before.tab('Results').click();
     await before.region('Page sizes').locator('rect.outline').first().waitFor();
     const shown = await figures(before);
-    expect(shown.sentence).toMatch(/^10 Pods took \d+ requests/);
+    expect(shown.sentence).toMatch(/^10 Pods from \S+ keys · \d+ requests/);
     expect(shown.pinned).toContain('pods -l app=nginx limit 5');
     await code.reload();
 

@@ -51,9 +51,7 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await tabTo(code, panel.button('Try the demo cluster'));
     await panel.untilEnded(() => keyboard.press('Enter'));
     await panel.connectedTo('demo');
-    expect(await panel.totalsText()).toMatch(
-      /^100 Pods took .* 12,700 keys read .* Evaluated 9,901 /,
-    );
+    expect(await panel.totalsText()).toMatch(/^100 Pods from 12,700 keys .* Evaluated 9,901 /);
 
     await tabTo(code, panel.button('Next page'));
     await panel.untilEnded(() => keyboard.press('Space'));

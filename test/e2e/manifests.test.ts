@@ -431,7 +431,7 @@ describeVSCode(
       await code.page.keyboard.press('Escape');
       await lens.first().getByRole('button').click();
       const panel = await ListPanel.find(code);
-      await panel.totalsSay(/ Pods? took /);
+      await panel.totalsSay(/ Pods? from /);
       expect(await panel.askedText()).toContain('pods -l app=nginx');
     });
 

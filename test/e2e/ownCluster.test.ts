@@ -133,8 +133,8 @@ kubectl get events --sort-by=.lastTimestamp
       const panel = await startOn('three');
       await panel.follow('List Pods');
       await panel.footerSays(/^3 rows/);
-      // The link waits for the pages, as this line does.
-      await panel.frame.locator('.served-by', { hasText: /^Kubernetes / }).waitFor();
+      // The link waits for the pages, as the lane does.
+      await panel.frame.locator('.yours .lane-keys', { hasText: /keys/ }).waitFor();
       await screens(workbench(), '5 three pods');
       expect(await panel.button(LINK).count()).toBe(0);
     });

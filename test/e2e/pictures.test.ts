@@ -198,7 +198,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     // The first run shares the CPU with the start of the panel.
     const panel = await ListPanel.find(code);
     await panel.untilEnded(() => run.first().click());
-    const [time] = /[\d,.]+\sm?s\b/.exec(await panel.totals.locator('.sentence').innerText())!;
+    const [time] = /[\d,.]+\sm?s\b/.exec(await panel.planText())!;
     await receipt.filter({ hasText: time }).first().waitFor();
     await crop(code, 'query-file', [tabs(code), panel.tab('Results')]);
   });
@@ -328,7 +328,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
       await code.page.setViewportSize({ ...size, width: width + border });
       await panel.frame.waitForFunction((wanted) => Math.abs(innerWidth - wanted) < 4, width);
       await panel.tab(tab).click();
-      if (tab === 'Explain') await panel.frame.getByText('Your API server:').waitFor();
+      if (tab === 'Explain') await panel.frame.getByText('Guide: Make a list cheaper').waitFor();
     };
     for (const theme of ['dark', 'high contrast', 'light'] as const) {
       await code.theme(theme);

@@ -35,7 +35,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     await panel.connect('Demo cluster');
     await panel.ask({ resource: 'pods', labels: '!unlimited', limit: '' });
     await panel.run();
-    await panel.totals.getByText(/^2,000 Pods took 1 request · 2,000 keys read/).waitFor();
+    await panel.planSays(/^2,000 Pods from 2,000 keys · 1 stream/);
     const operations = (await panel.roundTrips()).map(([, operation]) => operation);
     expect(operations).toEqual([
       'sample, not counted (list)',
@@ -61,14 +61,14 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     await code.palette('View: Close All Editors');
     await unlimited().locator('.label-name').click();
     const panel = await ListPanel.find(code);
-    await panel.totals.getByText(/^2,000 Pods took 1 request · /).waitFor();
+    await panel.planSays(/^2,000 Pods from 2,000 keys · 1 stream · /);
     await panel.footerSays(/^2,000 rows · from history/);
     await pictures(code, 'run from Recent');
     await code.palette('LIST Explorer: Focus on Recent View');
     await code.page.locator('.monaco-list:focus', { has: stopped() }).waitFor();
     await code.page.keyboard.press('Home');
     await code.page.keyboard.press('Enter');
-    await panel.totals.getByText(/^[\d,]+ Pods took .* · stopped$/).waitFor();
+    await panel.planSays(/^[\d,]+ Pods from .* · stopped$/);
     expect(await panel.connection.innerText()).not.toContain('demo');
   });
 

@@ -20,7 +20,7 @@ async function listTenPods(code: Workbench): Promise<ListPanel> {
   const panel = await ListPanel.open(code);
   await panel.connect('Demo cluster');
   await panel.run({ labels: 'app=nginx', limit: '10' });
-  await panel.totalsSay(/^10 Pods took /);
+  await panel.totalsSay(/^10 Pods from /);
   return panel;
 }
 
@@ -41,7 +41,7 @@ describeRecovery('killed server', (workbench) => {
     expect(now).toHaveLength(1);
     expect(now).not.toContain(killed);
     await panel.run({ labels: 'app=nginx', limit: '10' });
-    expect(await panel.totalsText()).toMatch(/^10 Pods took /);
+    expect(await panel.totalsText()).toMatch(/^10 Pods from /);
   });
 });
 
@@ -80,7 +80,7 @@ describeRecovery('reloaded window', (workbench) => {
     await panel.button('History').click();
     const past = panel.frame.getByRole('menuitem', { name: /pods -l app=nginx limit 10/ });
     await past.first().click();
-    await panel.totalsSay(/^10 Pods took /);
+    await panel.totalsSay(/^10 Pods from /);
     expect(await panel.footer.innerText()).toContain('from history');
   });
 });

@@ -55,7 +55,7 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     if (await code.page.locator('.part.sidebar').isVisible())
       await code.palette('View: Close Primary Side Bar');
     await openWalkthrough(code);
-    await showsPicture('List the nginx Pods', '100 Pods took 7 requests');
+    await showsPicture('List the nginx Pods', '12,700 keys');
     await showsPicture('Connect to your own cluster', 'See the pages double');
     await showsPicture('Read a continue token', 'feed-proxy');
     await showsPicture('Check your selectors', 'Did you mean checkout?');
@@ -95,7 +95,7 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
       'Stream a list with RangeStream',
       'List the nginx Pods without a limit',
     );
-    await panel.totalsSay(/ Pods took 1 request .* Read as stream/);
+    await panel.totalsSay(/ Pods from .* 1 stream .* Read as stream/);
     await pictures(code, 'stream from the walkthrough');
     await pressInStep(code, 'Check your selectors', 'Open a manifest with a typo');
     await code.page.locator('.view-line', { hasText: 'chekout' }).first().waitFor();

@@ -22,7 +22,7 @@ const runAtCursor = (code: Workbench): Promise<void> => code.palette('etcd LIST:
 async function listed(panel: ListPanel): Promise<unknown> {
   const names = panel.grid.locator('[role=gridcell][data-column=name]');
   await until('the rows', async () => (await names.count()) === 7);
-  const sentence = await panel.totals.locator('.sentence').innerText();
+  const sentence = await panel.planText();
   return [
     await panel.askedText(),
     sentence.split(' · ', 3),
@@ -75,7 +75,7 @@ describeVSCode([newestVSCode], { name: 'saved queries', files, settings }, (work
     await save(panel);
     await editorShows(code, '--limit=7');
     await panel.untilEnded(() => runAtCursor(code));
-    await panel.totalsSay(/^7 Pods took /);
+    await panel.totalsSay(/^7 Pods from /);
 
     await code.palette('LIST Explorer: Focus on Queries View');
     await page.locator('.welcome-view').getByRole('button', { name: 'New query file' }).click();

@@ -31,13 +31,14 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(await line.innerText()).toMatch(
       / objects · [\d.]+ MiB of at most 256 MiB · revision [\d,]+ · \d+ snapshots?$/,
     );
-    await panel.totalsSay(/^10 Pods took .*served from the watch cache/);
+    await panel.totalsSay(/^10 Pods from 0 keys /);
+    await panel.totals.getByText(/ in our cache$/).waitFor();
     await code.screenshot('ready');
 
     await panel.choose('Serve from', 'etcd');
     await panel.run();
     const totals = await panel.totalsText();
-    expect(totals).toMatch(/^10 Pods took .* 10 keys read .* Evaluated 10 objects/);
+    expect(totals).toMatch(/^10 Pods from 10 keys .* Evaluated 10 objects/);
     expect(totals).not.toContain('watch cache');
     await panel.button('Stop cache of pods').click();
     await caches.waitFor({ state: 'hidden' });

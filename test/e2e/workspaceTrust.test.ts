@@ -138,7 +138,7 @@ describe.skipIf(etcdMissing('3.7'))('with an etcd that must not be contacted', (
       await panel.connect('real');
       expect(door?.accepted).toBeGreaterThan(0);
       await panel.run({ limit: '100' });
-      expect(await panel.totalsText()).toMatch(/^100 Pods took .* 100 keys read .* Evaluated 100 /);
+      expect(await panel.totalsText()).toMatch(/^100 Pods from 100 keys .* Evaluated 100 /);
       expect(await panel.footer.innerText()).toMatch(/^100 of 250 rows/);
       await code.screenshot('listed');
       expect(trap?.accepted).toBe(0);

@@ -19,7 +19,8 @@ import { Controller } from '../../webview/panel/controller';
 import type { Run } from '../../webview/panel/run/run';
 import { initialState } from '../../webview/panel/state';
 import { Store } from '../../webview/panel/store';
-import { ownReadsText, sentenceOf } from '../../webview/panel/run/totalsText';
+import { ownReadsText } from '../../webview/panel/run/totalsText';
+import { planText } from '#test/planText';
 
 const server = useServer();
 
@@ -130,9 +131,9 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
     const file = await inQueryFile((await connected())[0], asked, follow);
     const line = await onCommandLine(etcd, asked, follow);
 
-    const [took, read, size] = sentenceOf(run).split(' · ');
+    const [read, took, size, rows] = planText(run).split(/ [·→] /);
     const returned = asked.labelSelector === '' ? keys : 0;
-    expect([took, read]).toEqual([`${returned} Pods took ${requests}`, `${keys} keys read`]);
+    expect([read, took, rows]).toEqual([`${keys} keys`, requests, `${returned} Pods`]);
     expect(file.lens).toMatch(
       new RegExp(`^${keys} keys in ${requests.replace(' ', ' etcd ')} · ${returned} rows · `),
     );

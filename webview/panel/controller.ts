@@ -43,6 +43,7 @@ import {
 } from './run/run';
 import { RowSummaries } from './rows/rowSummaries';
 import { lacksToken } from './run/savedRun';
+import { workOut } from './run/workOut';
 import { SelectorHelp } from './query/selectorHelp';
 import { hidesRun } from './state';
 import { emptyQuery, sameSelection } from './query/query';
@@ -349,21 +350,13 @@ export class Controller {
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
 
-      // An API server does not report its requests to etcd, so they are worked out afterwards.
-      if (isServed(done.total) && !done.failure) void this.workOut(listId);
+      // No API server reports its requests to etcd, so they are worked out afterwards.
+      const { run } = this.store.state;
+      if (run?.listId === listId && run.isWorkingOut) void workOut(this.store, this.rpc, listId);
       this.checkAfterList(done);
     } catch (error) {
       this.store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
     }
-  }
-
-  /** Asks for the etcd pages behind a list that an API server served, and shows them. */
-  private async workOut(listId: string): Promise<void> {
-    const etcdCost = await this.rpc.call('etcdCost', { listId }).catch((error: unknown) => ({
-      lists: [],
-      summary: `etcd's pages are not worked out. ${failureOfError(error).sentence}`,
-    }));
-    this.store.dispatch({ type: 'etcdCost', listId, etcdCost });
   }
 
   /**

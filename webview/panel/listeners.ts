@@ -3,6 +3,7 @@ import { isStillOpen } from '#protocol/messages/handle';
 import type { PanelClient, PanelListeners } from '#protocol/messages/panelRpc';
 import type { Controller } from './controller';
 import { explainText } from './query/paste';
+import { workOutAgain } from './run/workOut';
 import type { Store } from './store';
 import { connectionChanged } from './texts';
 
@@ -36,7 +37,10 @@ export function listeners(
     showPast: (entry) => controller().showPast(entry),
     explainQuery: (given) => controller().explainGiven(given),
     explainText: ({ text }) => void explainText(controller(), rpc(), text),
-    explainAnew: () => controller().explainer.again(),
+    explainAnew: () => {
+      workOutAgain(store, rpc());
+      controller().explainer.again();
+    },
     connections: (connections) => store.dispatch({ type: 'connections', connections }),
     serverGone: ({ recovered, failure }) =>
       store.dispatch({ type: 'server', recovered, ...(failure && { failure }) }),

@@ -25,7 +25,7 @@ import { focusQuery, focusStops, QueryBar } from './views/query/queryBar';
 import { Results } from './views/rows/results';
 import { Tabs } from './views/controls/tabs';
 import { TokenTab } from './views/tokens/tokenTab';
-import { TotalsView } from './views/run/totals';
+import { RunOf, TotalsView } from './views/run/totals';
 import { RequestsTab } from './views/chart/requestsTab';
 import type { ViewProps } from './views/view';
 import { WatchCacheList } from './views/watch/watchCaches';
@@ -59,7 +59,9 @@ function Panel({ grid, announcer, ...view }: PanelProps): VNode {
           { tab: 'explain', title: 'Explain', content: <ExplainTab {...view} /> },
           { tab: 'token', title: 'Token', content: <TokenTab {...view} /> },
         ]}
-      />
+      >
+        <RunOf {...view} />
+      </Tabs>
       <Footer {...view} shownTable={() => grid.shownTable()} />
       <div class="heard" role="status" aria-live="polite">
         {/* A new element makes a screen reader say the same text again. */}

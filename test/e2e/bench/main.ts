@@ -41,7 +41,7 @@ async function timeClick(panel: ListPanel, button: string): Promise<number> {
 async function timeList(panel: ListPanel, list: PanelList) {
   await panel.ask(list);
   const ms = (await timeClick(panel, 'Run')) + (await timeClick(panel, 'Fetch all pages'));
-  return { seconds: ms / 1000, sentence: await panel.totals.locator('.sentence').innerText() };
+  return { seconds: ms / 1000, sentence: await panel.planText() };
 }
 
 const openPanel: StartPanel<{ code: Workbench; panel: ListPanel }> = async (endpoint, onEnd) => {

@@ -107,20 +107,34 @@ export class ListPanel {
     return this.frame.getByRole('region', { name: 'Row count and actions' });
   }
 
-  /** The sentence and the details of the run, on one line. */
+  /** The lane that ran, once its list has ended: `100 Pods from 12,700 keys · 7 requests · 34.8 MB · 566 ms`. */
+  async planText(): Promise<string> {
+    const plan = this.totals.locator('.plan:not(:has(.got.running))');
+    return await plan.evaluate((element) => {
+      const text = (selector: string): string =>
+        [...element.querySelectorAll(selector)].at(-1)?.textContent ?? '';
+      const parts = ['.ran .lane-keys', '.ran .flow-label small', '.got small'].map(text);
+      return `${text('.got > b')} from ${parts.filter(Boolean).join(' · ')}`;
+    });
+  }
+
+  async planSays(text: RegExp): Promise<void> {
+    await until(`a plan with ${String(text)}`, async () => text.test(await this.planText()));
+  }
+
+  /** The plan and the details of the run, on one line. */
   async totalsText(): Promise<string> {
     const isOpen = (await this.frame.locator('#details').getAttribute('aria-expanded')) === 'true';
     if (!isOpen) await this.pressInMore('Details');
     const details = this.totals.locator('.details');
     // They unfold at the next frame, and a hidden element's text has no spaces between its parts.
     await details.waitFor();
-    const sentence = await this.totals.locator('.sentence').innerText();
-    return `${sentence} ${await details.innerText()}`.replaceAll(/\s+/g, ' ').trim();
+    return `${await this.planText()} ${await details.innerText()}`.replaceAll(/\s+/g, ' ').trim();
   }
 
-  /** The query text above the totals. */
+  /** The run's query, beside the tabs. */
   async askedText(): Promise<string> {
-    return (await this.totals.locator('.run-of').innerText()).replaceAll(/\s+/g, ' ').trim();
+    return (await this.frame.locator('.run-of').innerText()).replaceAll(/\s+/g, ' ').trim();
   }
 
   /** Waits until the totals say this. */

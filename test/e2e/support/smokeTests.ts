@@ -74,7 +74,7 @@ export function smokeTests({ workbench, restart, readClipboard }: Launcher): voi
     await offer.getByRole('button', { name: 'Connect…' }).click();
     await code.choose(/demo cluster/);
     const panel = await ListPanel.find(code);
-    await panel.totalsSay(/^100 Pods took .* 12,700 keys read .* Evaluated 9,901 /);
+    await panel.totalsSay(/^100 Pods from 12,700 keys .* Evaluated 9,901 /);
     await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
     await code.screenshot('list');
   });
@@ -121,10 +121,10 @@ export function smokeTests({ workbench, restart, readClipboard }: Launcher): voi
     await workbench().palette('View: Close Editors in Other Groups');
     await restart();
     const panel = await ListPanel.find(workbench());
-    await panel.totalsSay(/^100 Pods took 7 requests/);
+    await panel.totalsSay(/^100 Pods from \S+ keys · 7 requests/);
     await panel.connect('Demo cluster');
     await panel.run({ labels: 'app=nginx', limit: '10' });
-    await panel.totalsSay(/^10 Pods took 7 requests/);
+    await panel.totalsSay(/^10 Pods from \S+ keys · 7 requests/);
     await panel.region('Page sizes').locator('rect[class]:visible').first().waitFor();
   });
 

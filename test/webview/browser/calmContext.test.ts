@@ -3,15 +3,22 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
+import type { WorkedOut } from '#protocol/costs/served';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
 import { firstPage, footerSays, withContext } from '../support/contextStates';
+import * as plans from '../support/plans';
 import { firstPageCost, fromCache, servedList, workedOut } from '../support/served';
 import { themes } from '../support/themes';
 
 const costOf = (...lists: EtcdCost['lists']): EtcdCost => ({ ...firstPageCost, lists });
-const onePage = costOf(workedOut(3003, 100, [100]));
+/** Its pages did not double, so the plan has no second lane. */
+const inOneLane = (list: WorkedOut): EtcdCost => ({
+  ...plans.costOf(plans.inCache(3003)),
+  lists: [list],
+});
+const onePage = inOneLane(workedOut(3003, 100, [100]));
 const allKeys = { keys: 300, evaluated: 300, pages: [{ limit: 0, keys: 300 }] };
-const unlimited = costOf({ etcd: allKeys, ownRequests: [] });
+const unlimited = inOneLane({ etcd: allKeys, ownRequests: [] });
 
 describe.skipIf(noBrowser)('the panel on a context', () => {
   let browser: Browser;
@@ -56,7 +63,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await footerSays(panel, '100 rows');
     const withRows = await topOf(panel, '.grid-tools');
     steps[1]!();
-    await panel.says(etcdCost.summary!);
+    await panel.says('by default');
     return [withRows - atStart, (await topOf(panel, '.grid-tools')) - withRows];
   }
 
@@ -76,12 +83,12 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     expect(moved).toEqual([0, 0]);
   });
 
-  it.each([1400, 700])('has two lines between the headline and the bars: %i px', async (width) => {
+  it.each([1400, 700])('has one line between the plan and the bars: %i px', async (width) => {
     const panel = await open(width);
     await firstPage(panel);
-    const { y, height } = (await panel.page.locator('.summary').boundingBox())!;
+    const { y, height } = (await panel.page.locator('.plan').boundingBox())!;
     const linePx = 18;
-    expect(Math.floor(((await topOf(panel, '.chart')) - y - height) / linePx)).toBe(2);
+    expect(Math.floor(((await topOf(panel, '.chart')) - y - height) / linePx)).toBe(1);
   });
 
   it('shows neither bars nor a strip without a selector', async () => {
@@ -93,8 +100,8 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
   it.each([1400, 700, 400])('has one title over the bars and the strip: %i px', async (width) => {
     const panel = await open(width);
     await firstPage(panel);
-    expect(await panel.page.locator('.chart-box').innerText()).toMatch(/^If etcd served this list/);
-    expect(await topOf(panel, '.chart-title')).toBeLessThan(await topOf(panel, '.chart-parts'));
+    expect(await panel.page.locator('.chart-box').innerText()).toMatch(/^Without a cache: /);
+    expect(await topOf(panel, '.chart-fold')).toBeLessThan(await topOf(panel, '.chart-parts'));
   });
 
   it('explains the dashed and the dotted line in the legend of the strip', async () => {
@@ -128,7 +135,8 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await takePictures(panel, 'more');
     panel.host.list = servedList(fromCache);
     await keyboard.press('Enter');
-    await panel.says('The API server scanned 3,003 objects');
+    await expect.poll(() => panel.host.called('etcdCost')).toHaveLength(2);
+    await panel.settled();
     expect(await counters.count()).toBe(0);
     await panel.page.locator('#run:focus').waitFor();
   });

@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { launch, noBrowser, openPanel, type OpenOptions, type Panel } from '../support/browser';
 import { firstPage, withContext } from '../support/contextStates';
 import * as data from '../support/data';
-import { workedOut } from '../support/served';
 
 describe.skipIf(noBrowser)('above the rows', () => {
   let browser: Browser;
@@ -29,7 +28,7 @@ describe.skipIf(noBrowser)('above the rows', () => {
     ['a context', { prepare: withContext({}) }],
   ])('the bars are high, and the rows begin in the upper half: %s', async (_, options) => {
     const panel = await listed({ ...editor, ...options });
-    expect((await boxOf(panel, '.chart .reach')).height).toBeGreaterThan(100);
+    expect((await boxOf(panel, '.chart .reach')).height).toBeGreaterThan(80);
     expect(editor.top + (await boxOf(panel, '.grid-body')).y).toBeLessThan(450);
   });
 
@@ -54,19 +53,19 @@ describe.skipIf(noBrowser)('above the rows', () => {
     expect((await boxOf(panel, '.grid-head')).y).toBe(y);
   });
 
-  it('the query of the run appears on another connection', async () => {
+  it('the query of the run appears after a reconnect', async () => {
     const panel = await listed();
-    panel.host.notify('status', data.connected('other', false, 1));
+    panel.host.notify('status', data.connected('prod', false, 1));
     await panel.settled();
     expect((await boxOf(panel, '.run-of')).width).toBeGreaterThan(100);
   });
 
-  it('the chart loses its colour on another connection, until a list runs there', async () => {
+  it('the chart loses its colour after a reconnect, until a list runs again', async () => {
     const panel = await listed();
     const chart = panel.page.locator('.chart-box .chart');
     const filter = () => chart.evaluate((element) => getComputedStyle(element).filter);
     expect(await filter()).toBe('none');
-    panel.host.notify('status', data.connected('other', false, 1));
+    panel.host.notify('status', data.connected('prod', false, 1));
     await expect.poll(filter).toBe('grayscale(1)');
     await panel.run();
     await expect.poll(filter).toBe('none');
@@ -85,21 +84,9 @@ describe.skipIf(noBrowser)('above the rows', () => {
     };
     await panel.textbox('labels').fill('app=web');
     await panel.run();
-    await panel.says('etcd cannot filter by label, and 10 % of the evaluated keys match.');
+    await panel.says('etcd cannot filter by label, and 10 % match.');
     await panel.settled();
     expect(await panel.page.locator('.chart-box .strip').count()).toBe(strips);
-  });
-
-  it('a context names the keys of its one request without a strip', async () => {
-    const panel = await openPanel(browser, { prepare: withContext({ continue: '' }) });
-    onTestFinished(panel.close);
-    const cost = { lists: [workedOut(3003, 3003, [3003])], summary: '' };
-    panel.host.handlers.etcdCost = () => Promise.resolve(cost);
-    await panel.textbox('labels').fill('app=web');
-    await panel.textbox('limit').fill('');
-    await panel.run();
-    await panel.says('One request reads 3,003 keys.');
-    expect(await panel.page.locator('.chart-box .strip').count()).toBe(0);
   });
 
   it('no strip claims all keys if a token may have skipped some', async () => {

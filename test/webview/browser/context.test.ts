@@ -42,54 +42,29 @@ describe.skipIf(noBrowser)('the panel', () => {
   };
 
   describe('on a context', () => {
-    it.each([
-      [
-        'with-metrics',
-        served.fromCache,
-        'The API server scanned 6,006 objects in its watch cache.',
-      ],
-      [
-        'without-metrics',
-        served.forbidden,
+    it('sums the pages of a walk, and draws its keys but no bars', async () => {
+      await open(withContext(served.forbidden), { width: 1400, height: 620 });
+      await allPages(panel);
+      expect(await panel.lanes()).toEqual([
+        '0 keys by default → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
+      ]);
+      expect(await textOf('.plan-note')).toBe(
         "The API server's own counters are unknown: this user may not read /metrics.",
-      ],
-    ])(
-      'sums the pages of a walk, and draws its keys but no bars: %s',
-      async (name, ending, counts) => {
-        await open(withContext(ending), { width: 1400, height: 620 });
-        await allPages(panel);
-        expect(await textOf('.sentence')).toBe(
-          name === 'with-metrics'
-            ? '300 Pods in 3 API requests · scanned 6,006 · 690.0 kB · 144 ms'
-            : '300 Pods in 3 requests to the API server · 690.0 kB · 144 ms',
-        );
-        expect(await textOf('.server-counts')).toBe(counts);
-        expect(await panel.page.locator('.chart-box .bar').count()).toBe(0);
-        expect(await textOf('.strip-labels')).toBe('3,003 evaluated');
-        expect(await textOf('.served-by')).toBe(served.allPagesCost.summary);
-        expect(await textOf('.chart-why')).toMatch(/^Worked out, not measured\./);
-        await panel.unfold('More');
-        expect(await panel.button('Run with server counters').count()).toBe(0);
-        await panel.page.getByRole('columnheader', { name: 'JSON SIZE' }).waitFor();
-        if (process.env['PICTURES'] === '1') await takePictures(panel, `context-${name}`);
-      },
-    );
+      );
+      expect(await panel.page.locator('.chart-box .bar').count()).toBe(0);
+      expect(await textOf('.strip-labels')).toBe('3,003 evaluated');
+      await panel.unfold('More');
+      expect(await panel.button('Run with server counters').count()).toBe(0);
+      await panel.page.getByRole('columnheader', { name: 'JSON SIZE' }).waitFor();
+    });
 
-    it.each([
-      [0, ['3,003', '100']],
-      [2, ['at most 3,003', '100']],
-    ])(
-      'draws scanned against returned, with %i lists of other clients',
-      async (otherLists, counts) => {
-        await open(withContext({ counts: { ...served.fromCache.counts, otherLists } }));
-        await firstPage(panel);
-        expect(await panel.page.locator('.scan-count').allInnerTexts()).toEqual(counts);
-        const widths = await panel.page
-          .locator('.scan-bars .swatch')
-          .evaluateAll((bars) => bars.map(({ clientWidth }) => clientWidth));
-        expect(widths[0]! / widths[1]!).toBeCloseTo(30, 0);
-      },
-    );
+    it("says that the counters include other clients' lists", async () => {
+      await open(withContext({ counts: { ...served.fromCache.counts, otherLists: 2 } }));
+      await firstPage(panel);
+      expect(await textOf('.plan-note')).toBe(
+        "Not measured: the server's counters include 2 lists of other clients.",
+      );
+    });
 
     it('draws the worked-out pages and keys, marked as such, and names our own reads', async () => {
       await open(withContext({}), { width: 1400, height: 620 });
@@ -97,9 +72,8 @@ describe.skipIf(noBrowser)('the panel', () => {
       await expect
         .poll(() => panel.page.locator('.chart-box .size').allTextContents())
         .toEqual(['100', '200', '400', '800']);
-      expect(await textOf('.served-by')).toBe(served.firstPageCost.summary);
       expect(await textOf('.chart-fold')).toBe(
-        '1,500 keys in 4 requests, as it cannot filter by label (worked out)',
+        'Without a cache: etcd cannot filter by label, and 8.3 % match. So pages double.',
       );
       expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
         '1,200 evaluated',
@@ -119,7 +93,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       panel.host.handlers.etcdCost = () => new Promise(() => undefined);
       await panel.run();
       await footerSays(panel, '100 rows · complete');
-      expect(await textOf('.served-by')).toContain("Working out etcd's pages…");
+      expect(await textOf('.lane-keys')).toBe('…');
       await panel.page.getByRole('switch', { name: 'Watch' }).click();
       await expect.poll(() => panel.host.called('watch')).toHaveLength(1);
     });
@@ -129,7 +103,6 @@ describe.skipIf(noBrowser)('the panel', () => {
       panel.host.handlers.etcdCost = () =>
         Promise.resolve({ ...served.firstPageCost, isMetricsForbidden: true });
       await firstPage(panel);
-      expect(await textOf('.served-by')).toBe(served.firstPageCost.summary);
       await panel.unfold('More');
       expect(await panel.button('Run with server counters').count()).toBe(0);
     });
@@ -142,7 +115,9 @@ describe.skipIf(noBrowser)('the panel', () => {
       panel.host.list = async (...given) => ({ ...(await list(...given)), failure });
       await panel.button('Next page').click();
       await footerSays(panel, 'stopped');
-      expect(await textOf('.served-by')).toBe("A stopped list has no chart of etcd's pages.");
+      expect(await panel.lanes()).toEqual([
+        'keys unknown → Your API server the list did not end → 200 Pods stopped',
+      ]);
     });
 
     it("says why a stored run without etcd's pages has no chart", async () => {
@@ -153,19 +128,17 @@ describe.skipIf(noBrowser)('the panel', () => {
         query: emptyQuery,
         requests: [],
         pages: [served.page(1)],
-        total: served.servedTotal(served.fromCache),
+        total: served.servedTotal(),
       });
-      expect(await textOf('.served-by')).toBe(
-        "etcd's pages were not stored with this run. Run it again to work them out.",
-      );
+      expect(await textOf('.plan-note')).toBe('To work out its keys, run the list again.');
     });
 
     it('says in one line why it draws nothing', async () => {
       await open(withContext({}));
       panel.host.handlers.etcdCost = () =>
-        Promise.resolve({ lists: [{ why: 'noCount', ownRequests: [] }], summary: '' });
+        Promise.resolve({ lists: [{ why: 'noCount', ownRequests: [] }] });
       await firstPage(panel);
-      await panel.page.getByText("etcd's pages are not worked out: the server did not").waitFor();
+      await panel.page.getByText('did not say how many objects follow').waitFor();
       expect(await panel.page.locator('.chart-box').isHidden()).toBe(true);
     });
 
@@ -178,7 +151,8 @@ describe.skipIf(noBrowser)('the panel', () => {
       await footerSays(panel, '200 rows');
       panel.host.list = served.servedList(served.fromCache);
       await panel.pressInMore('Run with server counters');
-      await panel.page.getByText('The API server scanned 3,003 objects').waitFor();
+      await expect.poll(asked).toHaveLength(3);
+      await footerSays(panel, '100 rows · more');
       await panel.button('Next page').click();
       await footerSays(panel, '200 rows');
       await panel.run();
@@ -286,7 +260,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       panel.host.list = () =>
         Promise.resolve({ ...served.servedDone(refused), failure: data.expired });
       await panel.button('Next page').click();
-      await panel.page.getByText('2 requests · 230.0 kB · 50 ms · resourceVersion 84213').waitFor();
+      await panel.page.getByText('100 Pods failed').waitFor();
       panel.host.list = list;
       await panel.button('Continue at latest revision').click();
       await footerSays(panel, '200 rows');
@@ -295,18 +269,11 @@ describe.skipIf(noBrowser)('the panel', () => {
       });
     });
 
-    it('explains the run, shows a contradiction, and runs a cheaper way beside the pinned run', async () => {
+    it('runs a cheaper way beside the pinned run', async () => {
       await open(withContext(served.fromCache));
-      const contradiction = "The server's counters for this run contradict this.";
-      panel.host.handlers.explain = (params) => {
-        const answer = data.explained(params);
-        const summary = { ...answer.summary, ...(params.run?.served && { contradiction }) };
-        return Promise.resolve({ ...answer, summary });
-      };
       panel.host.list = served.listInShop;
       await panel.run();
       await panel.button('Why?').click();
-      await panel.page.getByText(contradiction).waitFor();
       const namespace = 'shop';
       await panel.page.getByRole('button', { name: `Run in ${namespace}` }).press('Enter');
       await expect
@@ -317,19 +284,15 @@ describe.skipIf(noBrowser)('the panel', () => {
       await hasFocus('.cheaper');
     });
 
-    it('begins with this run, so that a low panel shows what Why? opens without scrolling', async () => {
-      await open(withContext(served.fromCache));
-      await panel.page.setViewportSize({ width: 1100, height: 600 });
+    it('begins Explain with Cheaper, repeats no figure, and shows what Why? asks for', async () => {
+      await open(withContext({}), { height: 600 });
       await firstPage(panel);
       await panel.button('Why?').click();
-      await panel.says('What it costs');
-      const why = await panel.page.locator('#why-run > p').first().boundingBox();
+      await panel.says('Flow control');
+      const why = await panel.page.locator('#why-run > p').boundingBox();
       expect(why!.y).toBeLessThan(600);
-      expect(await panel.page.locator('.explain-tab').evaluate((tab) => tab.scrollTop)).toBe(0);
-      expect(await panel.page.locator('.explain-tab h2').allInnerTexts()).toEqual([
-        expect.stringMatching(/^This run: /),
-        expect.stringMatching(/^Your API server: /),
-      ]);
+      expect(await textOf('.explain-tab')).toMatch(/^Cheaper\n/);
+      expect(await textOf('.explain-tab')).not.toMatch(/3,003|1,500|50,000|230/);
     });
 
     it('links the guide even if no way is cheaper', async () => {
@@ -343,11 +306,10 @@ describe.skipIf(noBrowser)('the panel', () => {
       expect(await textOf('.cheaper')).toBe('Guide: Make a list cheaper');
     });
 
-    it('explains the run from the counters, and offers to measure', async () => {
+    it('offers to measure', async () => {
       await open(withContext(served.fromCache));
       await firstPage(panel);
       await panel.button('Why?').click();
-      await panel.page.getByText('It scanned 3,003 Pods in its watch cache').waitFor();
       await panel.page.getByText('Estimate for another size').click();
       await panel.page.getByText('select Measure to sample').waitFor();
       await panel.settled();
@@ -465,7 +427,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       host.start = data.start(snapshot);
     });
     await firstPage(panel);
-    expect(await textOf('.server-counts')).toBe('A file was read.');
+    expect(await textOf('.plan-note')).toBe('A file was read.');
   });
 
   it('keeps the clock running while a request waits', async () => {
@@ -474,14 +436,14 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await footerSays(panel, '15 rows so far');
     await panel.settled();
-    expect(await textOf('.sentence')).toMatch(/ · 2\.9 MB$/);
+    expect(await textOf('.got small')).toBe('so far');
     await panel.page.evaluate('performance.now = () => 2000');
     await expect
-      .poll(() => textOf('.sentence'), { timeout: patienceMs })
-      .toMatch(/ · running for 2 s$/);
+      .poll(() => textOf('.got small'), { timeout: patienceMs })
+      .toMatch(/^running for 2 s$/);
     await panel.button('Stop').click();
     await footerSays(panel, '15 rows · stopped');
-    expect(await textOf('.sentence')).toMatch(/ · 63 ms · stopped$/);
+    expect(await textOf('.got small')).toBe('stopped');
   });
 });
 

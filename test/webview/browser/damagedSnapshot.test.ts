@@ -44,16 +44,17 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
     expect(panel.faults).toEqual([]);
   });
 
-  it('keeps the damage and the time with the rows, until another source is listed', async () => {
+  it('keeps the damage and the time with the rows, until another source opens', async () => {
     const panel = await open();
     await panel.run();
     await footerSays(panel, 'more may follow');
-    await panel.host.tell('status', data.connected());
-    await footerSays(panel, 'from backup.db');
+    await panel.host.tell('status', { state: 'disconnected' });
+    await panel.settled();
     expect(await banner(panel).innerText()).toBe(data.damage);
     expect(await panel.page.locator('.footer').innerText()).toContain(data.writeTime);
-    await panel.run();
+    await panel.host.tell('status', data.connected());
     await banner(panel).waitFor({ state: 'detached' });
+    await panel.run();
     await panel.says(/ · read at /);
     expect(panel.faults).toEqual([]);
   });

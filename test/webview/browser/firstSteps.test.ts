@@ -48,7 +48,7 @@ describe.skipIf(noBrowser)('a new user', () => {
         host.list = onlyPods;
         host.handlers.connect = () => host.tell('status', inShop).then(() => inShop);
         host.handlers.etcdCost = () =>
-          Promise.resolve({ lists: [served.workedOut(40, 40, [40], 0)], summary: '' });
+          Promise.resolve({ lists: [served.workedOut(40, 40, [40], 0)] });
       },
     });
   }

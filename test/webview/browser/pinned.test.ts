@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { launch, noBrowser, openPanel, type Panel } from '../support/browser';
 import { withContext } from '../support/contextStates';
 import * as data from '../support/data';
-import { listInShop, workedOut } from '../support/served';
+import { costOf, fromEtcd, inCache } from '../support/plans';
+import { listInShop, onContext, workedOut } from '../support/served';
 
 describe.skipIf(noBrowser)('a pinned run', () => {
   let browser: Browser;
@@ -71,7 +72,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
       const isFirst = host.called('list').length === 1;
       const scanned = isFirst ? 1500 : 100;
       const lists = [workedOut(scanned, scanned, isFirst ? [100, 200, 400, 800] : [100])];
-      return Promise.resolve({ lists, scanned, summary: 'The watch cache answers this list.' });
+      return Promise.resolve({ ...costOf(inCache(scanned)), lists });
     };
     await panel.textbox('labels').fill('app');
     await panel.run();
@@ -99,10 +100,12 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     host.handlers.etcdCost = () => {
       const sizes = host.called('list').length === 2 ? [123_456] : [61_728, 61_728];
       const lists = [workedOut(123_456, 123_456, sizes)];
-      return Promise.resolve({ lists, isFromEtcd: true, summary: '' });
+      const { pages = [] } = lists[0]?.etcd ?? {};
+      const keys = pages.reduce((sum, page) => sum + page.keys, 0);
+      return Promise.resolve({ ...costOf(fromEtcd(keys, pages.length)), lists });
     };
     await panel.run();
-    await panel.says('123,456 keys in 1 etcd request');
+    await panel.says('123,456 keys from etcd in 1 request');
     await panel.press('Compare');
     await panel.says('2.0 times as many');
     const cells = panel.page.locator('.pinned-runs td:not(.query):not(:last-child)');
@@ -128,9 +131,9 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     expect(panel.host.called('list').at(-1)).toMatchObject({ query: { resource: 'events' } });
   });
 
-  it('is not offered for a run of another connection', async () => {
+  it('is not offered for a run of an earlier connection', async () => {
     const panel = await runWithOffer();
-    panel.host.notify('status', data.connected('staging', false, 1));
+    panel.host.notify('status', Object.assign(onContext(), { connectionNumber: 7 }));
     await panel.page.locator('.offer').waitFor({ state: 'detached' });
   });
 
@@ -139,7 +142,6 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await panel.press('Why?');
     await panel.button('Run in shop').waitFor();
     expect(await panel.button('Compare').count()).toBe(0);
-    expect(await panel.page.locator('.served-by').textContent()).toBe('');
     await panel.press('Guide: Make a list cheaper');
     await expect.poll(() => panel.host.called('openCheaperGuide')).toHaveLength(1);
   });

@@ -55,10 +55,12 @@ describe.skipIf(noBrowser)('round trips', () => {
       },
     });
     await panel.run();
-    await panel.page.locator('.sentence', { hasText: '1 request' }).waitFor();
+    await panel.page.locator('.uncached .flow-label', { hasText: '1 request' }).waitFor();
     return async (request) => {
       send(request);
-      await panel.page.locator('.sentence', { hasText: `${request.n} requests` }).waitFor();
+      await panel.page
+        .locator('.uncached .flow-label', { hasText: `${request.n} requests` })
+        .waitFor();
     };
   }
 
@@ -75,7 +77,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     for (const [index, ms] of [1500, 1600, 28_000].entries()) {
       await panel.page.evaluate(`performance.now = () => ${ms}`);
       await send(data.request(index + 2, { durationMs: 1 }));
-      clocks.push((await panel.page.locator('.sentence').innerText()).split(' · ').at(-1));
+      clocks.push(await panel.page.locator('.got small').textContent());
     }
     expect(clocks).toEqual(['running for 1 s', 'running for 1 s', 'running for 28 s']);
   });
@@ -243,7 +245,7 @@ describe.skipIf(noBrowser)('round trips', () => {
   it('fold into a line of sizes with the keyboard', async () => {
     await open({});
     await panel.run();
-    const fold = panel.button('Page size of each round trip to etcd');
+    const fold = panel.page.locator('.chart-fold');
     await fold.press('Enter');
     expect(await fold.getAttribute('aria-expanded')).toBe('false');
     expect(await panel.page.locator('.chart').isVisible()).toBe(false);
@@ -279,7 +281,7 @@ describe.skipIf(noBrowser)('round trips', () => {
       },
     });
     await panel.run();
-    await panel.button('Size of each chunk of the stream').waitFor();
+    await panel.button('This run: etcd streams the keys in chunks.').waitFor();
     expect(await chartLabel()).toMatch(
       /^Chart of 3 chunks: 70 keys read, 3 returned. Sizes: 10 → 20 → 40\./,
     );

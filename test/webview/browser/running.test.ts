@@ -300,7 +300,7 @@ describe.skipIf(noBrowser)('running a list', () => {
       });
       await panel.run();
       await says(gone.sentence);
-      expect(await panel.page.getByText('Cost before the error').count()).toBe(0);
+      expect(await panel.page.locator('.totals .plan').count()).toBe(0);
       expect(await panel.page.locator('.chart').isVisible()).toBe(false);
     });
   });

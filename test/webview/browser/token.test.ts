@@ -307,7 +307,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   it('does not check the token on another connection', async () => {
     await open();
     await runAndShow();
-    panel.host.notify('status', data.connected('staging'));
+    panel.host.notify('status', data.connected('prod', false, 1));
     await hasRows('Validity Not checked: this run is from prod');
     expect(await panel.button('Next page').isDisabled()).toBe(true);
   });

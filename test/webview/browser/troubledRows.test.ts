@@ -141,7 +141,7 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
         .locator('.grid .grid-body')
         .evaluate((body) => Number(getComputedStyle(body).opacity));
     expect(await opacity()).toBe(1);
-    panel.host.notify('status', data.connected('staging'));
+    panel.host.notify('status', data.connected('prod', false, 1));
     await expect.poll(opacity).toBeLessThan(1);
     await takePictures('dimmed');
   });

@@ -199,6 +199,7 @@ describe('links', () => {
 
   it('says why there is nothing to list, and keeps the rows', async () => {
     const { controller, store } = await listed();
+    await expect.poll(() => store.state.run?.isWorkingOut).toBe(false);
     const { run, query } = store.state;
     await controller.followLink('pods', data.row(1));
     expect(store.state.trouble?.sentence).toBe('It selects no Pods.');
@@ -346,9 +347,9 @@ describe('running without a connection', () => {
   it('shows an error and keeps the rows', async () => {
     const { controller, store, host } = await started();
     await controller.run();
-    expect(store.state.run?.rowCount).toBe(100);
-    const { run } = store.state;
     await host.tell('status', { state: 'disconnected' });
+    const { run } = store.state;
+    expect(run?.rowCount).toBe(100);
     await controller.run();
     controller.startAgain({ limit: '7' });
     expect(store.state.trouble?.sentence).toMatch(/^Not connected/);
@@ -524,7 +525,7 @@ describe('paging', () => {
     const { controller, store, host } = await listedOnContext();
     const fetching = controller.fetchAllPages();
     const listId = store.state.run?.listId ?? '';
-    store.dispatch({ type: 'etcdCost', listId, etcdCost: { lists: [], summary: '' } });
+    store.dispatch({ type: 'etcdCost', listId, etcdCost: { lists: [] } });
     await fetching;
     expect(host.called('list')).toHaveLength(2);
   });

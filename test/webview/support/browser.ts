@@ -85,6 +85,18 @@ export class Panel {
     await this.shown();
   }
 
+  /** Each lane of the run's plan as it is drawn, as in `0 keys by default → Your API server 1.34 …`. */
+  async lanes(within = '.totals'): Promise<string[]> {
+    await this.settled();
+    return this.page.locator(`${within} .lane`).evaluateAll((lanes) =>
+      lanes.map((lane) =>
+        Array.from(lane.querySelectorAll<HTMLElement>('.flow-label, .server, .got'))
+          .map(({ innerText }) => innerText.replaceAll(/\s+/g, ' ').trim())
+          .join(' → '),
+      ),
+    );
+  }
+
   /** Expands the options under ⋯, or the details of a run. */
   async unfold(name: 'More' | 'Details'): Promise<void> {
     if (name === 'Details') return this.pressInMore(name);

@@ -20,6 +20,7 @@ import type { TokenFacts } from '#protocol/messages/token';
 import type { PanelStart, SourceChoice } from '#protocol/messages/panel';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
 import type { ListScript } from './host';
+import { inCache, planOf } from './plans';
 
 /** The page's clock in these tests. */
 export const now = Date.parse('2026-06-01T12:00:00Z');
@@ -424,7 +425,10 @@ const ESTIMATE: NonNullable<ExplainedList['estimate']> = {
 const ANSWER = 'Kubernetes 1.37 (assumed) answers this list from its watch cache';
 const UNKNOWN_FIGURES = { etcdKeys: '0', scanned: 'unknown', sent: 'unknown' };
 
+const PODS = { one: 'Pod', many: 'Pods' };
+
 const SUMMARY: ExplainedList['summary'] = {
+  plan: planOf(inCache(50_000), { ran: 'neither', kind: PODS, got: { rows: 100 } }),
   heading: 'Your API server: no keys from etcd',
   toTheEnd: [],
   answer: `${ANSWER}: it scans 50,000 Pods and sends 100.`,
@@ -457,6 +461,10 @@ const SUMMARY: ExplainedList['summary'] = {
 };
 
 const SUMMARY_IN_WORDS: ExplainedList['summary'] = {
+  plan: planOf(
+    { is: 'exact', work: { servedBy: 'cache', keys: 0 } },
+    { ran: 'neither', kind: PODS, got: { limit: 100 } },
+  ),
   heading: SUMMARY.heading,
   toTheEnd: [],
   answer: `${ANSWER}: it scans all pods and sends at most 100 objects.`,

@@ -8,6 +8,7 @@ import type { PanelNotifications, PanelRequests } from '#protocol/messages/panel
 import { failureIn } from '#protocol/messages/errors';
 import { PanelServer, type Message, type PanelHandlers } from '#protocol/messages/panelRpc';
 import * as data from './data';
+import { costOf, inCache } from './plans';
 import { onContext } from './served';
 
 type Emit = (body: ListEvent['body'], seq?: number) => void;
@@ -50,7 +51,7 @@ export class ScriptedHost {
       completeSelector: () => Promise.resolve({ items: [], isReading: false }),
       keepQuery: nothing,
       taken: nothing,
-      etcdCost: () => Promise.resolve({ lists: [], summary: '' }),
+      etcdCost: () => Promise.resolve(costOf(inCache(12_700))),
       measure: () =>
         Promise.resolve({
           keys: '12000',

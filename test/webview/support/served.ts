@@ -7,6 +7,7 @@ import type { ServedPage, ServedTotal, WorkedOut } from '#protocol/costs/served'
 import type { ConnectionStatus } from '#protocol/connections/status';
 import * as data from './data';
 import type { ListScript } from './host';
+import { costOf, fromEtcd, inCache } from './plans';
 
 const reason = 'an API server decides how it reads';
 
@@ -101,14 +102,14 @@ export const workedOut = (
 });
 
 export const firstPageCost: EtcdCost = {
+  ...costOf(inCache(3003), { uncached: fromEtcd(1500, 4) }),
   lists: [workedOut(3003, 1200, [100, 200, 400, 800])],
-  summary: 'Kubernetes 1.34 answers this list from its watch cache by default.',
   isMetricsForbidden: false,
 };
 
 export const allPagesCost: EtcdCost = {
+  ...costOf(inCache(4806)),
   lists: [...firstPageCost.lists, workedOut(1803, 1803, [], 0)],
-  summary: 'Kubernetes 1.34 answers this list from its watch cache by default.',
   isMetricsForbidden: false,
 };
 

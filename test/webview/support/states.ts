@@ -42,7 +42,7 @@ const none = (): Promise<void> => Promise.resolve();
 
 const openExplain = async (panel: Panel): Promise<void> => {
   await panel.tab('Explain').click();
-  await panel.page.getByText('answers this list from its watch cache').waitFor();
+  await panel.page.getByText('Guide: Make a list cheaper').waitFor();
 };
 
 const openEstimate = async (panel: Panel): Promise<void> => {
@@ -153,7 +153,7 @@ export const states: readonly PageState[] = [
       await panel.page.getByRole('combobox', { name: 'Serve from', exact: true }).click();
       await panel.page.getByRole('option', { name: 'watch cache' }).click();
       await panel.run();
-      await panel.page.getByText('served from the watch cache').first().waitFor();
+      await panel.page.getByText('in our cache').first().waitFor();
     },
   },
   {
@@ -201,7 +201,7 @@ export const states: readonly PageState[] = [
       await panel.run();
       await panel.page.locator('.rows-text', { hasText: '15 rows so far' }).waitFor();
       await panel.button('Stop').click();
-      await panel.page.locator('.sentence', { hasText: 'stopping' }).waitFor();
+      await panel.page.locator('.plan .got', { hasText: 'stopping' }).waitFor();
     },
   },
   {
@@ -498,7 +498,6 @@ export const states: readonly PageState[] = [
     reach: async (panel) => {
       await runToEnd(panel);
       await openEstimate(panel);
-      await panel.page.getByText('Why it costs this much').click();
       await panel.page.getByText('Figures, later pages and exceptions').click();
       await panel.page.getByText('50,000 keys of about').waitFor();
     },

@@ -4,14 +4,10 @@ import { duration } from '#common/text/time';
 import { MAX_PAGE_KEYS } from '#protocol/costs/doublingPages';
 import type { PageRead } from '#protocol/costs/estimate';
 import { scaleFor, sizesText } from './chartLayout';
-import { headlineWork } from '../run/headlineWork';
 import type { PinnedFigures } from '../run/pinnedRun';
 import { awaitsEtcdCost, isRunning, requestsOf, type Run } from '../run/run';
 import {
   clientPagesOf,
-  filterName,
-  hasGrown,
-  pagesCostText,
   pagesOf,
   requestsMade,
   selectorsOf,
@@ -22,12 +18,13 @@ import {
 import type { Drawing } from '../views/chart/pageBars';
 
 export interface ChartContent {
+  /** For a run whose pages need no explanation. */
   readonly caption: string;
   /** The bars in one line, for a narrow or folded chart. */
   readonly line: string;
   /** A text alternative to the chart. */
   readonly summary: string;
-  readonly drawing: Omit<Drawing, 'width'>;
+  readonly drawing: Omit<Drawing, 'width' | 'height'>;
   /** The number of the request behind a bar. */
   readonly requestAt: (index: number) => number | undefined;
 }
@@ -39,8 +36,8 @@ export const chartContent = (
 ): ChartContent | undefined => (run.served ? workedOutSizes : pageSizes)(run, pinned?.pages ?? []);
 
 const CAPTIONS = {
-  request: 'Page size of each round trip to etcd',
-  chunk: 'Size of each chunk of the stream',
+  request: 'etcd sends one page in each round trip.',
+  chunk: 'etcd streams the keys in chunks.',
 } as const;
 
 /** While a list runs, the scale has room for six doublings, so that its bars grow and never shrink. */
@@ -120,17 +117,6 @@ function pageSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefi
   };
 }
 
-/** The title of etcd's calculated cost for a list through an API server, which may not have asked etcd at all. */
-export const workedOutTitle = ({ etcdCost }: Run): string =>
-  etcdCost?.isFromEtcd ? 'How etcd serves this list' : 'If etcd served this list';
-
-function workedOutCaption(run: Run, pages: readonly PageRead[]): string {
-  if (!hasGrown(run, pages)) return 'Page size of each round trip';
-
-  const isInHeadline = headlineWork(run).etcdRequests === pages.length;
-  return `${isInHeadline ? 'Page sizes grow' : pagesCostText(pages)}, as it cannot filter by ${filterName(run)}`;
-}
-
 /**
  * The chart of etcd's pages, as worked out for a list through an API server. The pages arrive after
  * the rows. So that those do not jump, a list whose pages can double gets its chart at once, and keeps
@@ -148,7 +134,7 @@ function workedOutSizes(run: Run, pinned: readonly PageRead[]): ChartContent | u
   const sizes = sizesText(pages) || '…';
   const clientPages = pages.map(({ request }) => request);
   return {
-    caption: `${workedOutCaption(run, pages)} (worked out)`,
+    caption: CAPTIONS.request,
     line: `${sizes} keys per request (worked out)`,
     summary: isReserved
       ? 'Chart of the requests to etcd, not yet worked out.'

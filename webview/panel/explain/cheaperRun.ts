@@ -3,6 +3,7 @@ import { cellText } from '#common/text/escape';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { thousands } from '#common/text/numbers';
 import { ADVISED_LIMIT, mayNameNamespace, needsLargerPages } from '#protocol/costs/cheaperList';
+import { servedByOf } from '#protocol/costs/costPlan';
 import { joinEtcdPages } from '#protocol/costs/etcdCost';
 import type { ListQuery } from '#protocol/model';
 import type { QueryClient } from '#protocol/queries/queryToExplain';
@@ -58,7 +59,7 @@ export function cheaperRun(
 /** The one change that is likely to make this run much cheaper. Its label gives the reason. */
 export function chooseOffer(run: Run): CheaperRun | undefined {
   // Only a complete list has the same rows after a change.
-  if (!isComplete(run) || run.isWorkingOut) return undefined;
+  if (!isComplete(run) || (run.served && run.isWorkingOut)) return undefined;
 
   const { query, rowCount } = run;
   const pages = run.tokens.length + 1;
@@ -93,7 +94,7 @@ function onlyNamespace(run: Run): string {
   const mayLackRows = run.lost > 0 || run.skipped > 0 || Boolean(run.damage) || hasSkipped(total);
   if (query.namespace !== '' || !isComplete(run) || mayLackRows) return '';
 
-  const isCached = run.served ? !run.etcdCost?.isFromEtcd : total?.servedBy !== undefined;
+  const isCached = servedByOf(figuresOf(run).lane) !== 'etcd';
   if (!mayNameNamespace({ ...query, isCached, isContinued: query.continueToken !== '' })) return '';
 
   const rows = rowChunks.flat();

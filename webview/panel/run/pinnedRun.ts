@@ -3,18 +3,32 @@ import { ratioText, shareText, UNKNOWN } from '#common/text/figures';
 import { appliedFilters } from '#common/text/listFilters';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { timeText } from '#common/text/time';
+import { isKnown, likelyOf, servedByOf, toFigure, type Lane } from '#protocol/costs/costPlan';
 import type { PageRead } from '#protocol/costs/estimate';
+import { listCost } from '#protocol/costs/listCost';
+import { missingLane } from '#protocol/costs/measuredPlan';
+import { amountText } from '#protocol/wording/planFigures';
+import { keysLabel } from '#protocol/wording/planLabels';
 import { queryText } from '#protocol/wording/queryText';
 import { sameSource } from '#protocol/connections/sources';
-import { headlineWork, type HeadlineWork } from './headlineWork';
-import { isRunning, wholeEtcdCost, type Run } from './run';
+import { isRunning, progressOf, type Run } from './run';
 import { barsOf } from './runPages';
-import { countsOf } from './totalsText';
+import { planOfRun } from './runPlan';
 
-export interface PinnedFigures extends HeadlineWork {
+export interface PinnedFigures {
   /** Without its rows. */
   readonly run: Run;
   readonly query: string;
+  /** The lane that ran: our own on etcd, and the API server's on a context. */
+  readonly lane: Lane;
+  /** The lane's work in a few words. */
+  readonly work: string;
+  /** Read from etcd. Undefined unless the lane has one figure. */
+  readonly keys: number | undefined;
+  /** Objects that a watch cache scanned, if it served the whole run. */
+  readonly scanned: number | undefined;
+  readonly etcdRequests: number | undefined;
+  /** Our own requests, to etcd or to the API server. */
   readonly requests: number;
   readonly bytes: number;
   readonly returned: number;
@@ -25,23 +39,27 @@ export const canPin = (run: Run | null): run is Run =>
   run !== null && !isRunning(run) && !run.failure;
 
 export function figuresOf(run: Run): PinnedFigures {
-  const { query } = run;
-  const { requests, bytes, returned } = countsOf(run);
+  const plan = planOfRun(run);
+  const { ran, got, state } = plan;
+  const lane = (ran === 'yours' ? plan.yours?.lane : plan.uncached) ?? missingLane(state);
+  const scanned = isKnown(lane) && servedByOf(lane) === 'cache' ? lane.work.scanned : undefined;
+
+  // The history may have dropped some of the requests, but the totals have them all.
+  const { requests, bytes } = progressOf(run);
+  const total = isRunning(run) ? null : run.total;
   return {
     run: { ...run, rowChunks: [] },
-    query: queryText(query),
-    requests,
-    ...workSoFar(run),
-    bytes,
-    returned,
+    query: queryText(run.query),
+    lane,
+    work: scanned === undefined ? keysLabel(plan, lane) : `${amountText(scanned)} scanned`,
+    keys: likelyOf(lane, 'keys'),
+    scanned: scanned === undefined ? undefined : toFigure(scanned).likely,
+    etcdRequests: likelyOf(lane, 'requests'),
+    requests: total ? listCost(total).requests : requests,
+    bytes: toFigure(got.bytes ?? bytes).likely,
+    returned: toFigure(got.rows ?? 0).likely,
     pages: barsOf(run),
   };
-}
-
-function workSoFar(run: Run): HeadlineWork {
-  const { total, served } = run;
-  if (!served && !total?.servedBy) return { keys: countsOf(run).fetched };
-  return headlineWork(run);
 }
 
 /** Whether this run is the pinned one. It no longer is once its next page is read. */
@@ -59,15 +77,9 @@ export function oldFiguresText(run: Run | null, pinned: PinnedFigures | null, no
   return sentences.join(' ');
 }
 
-function workText({ keys, minKeys, scanned }: HeadlineWork): string {
-  if (scanned !== undefined) return `${thousands(scanned)} scanned`;
-  if (minKeys !== undefined) return `at least ${counted(minKeys, 'key')}`;
-  return keys === undefined ? 'reads unknown' : counted(keys, 'key');
-}
-
 /** Whether the table counts the API server's requests to etcd, and not ours to the API server. */
 const countsEtcdRequests = (...runs: PinnedFigures[]): boolean =>
-  runs.every(({ run, etcdRequests }) => run.served && etcdRequests);
+  runs.every(({ run, lane, etcdRequests }) => run.served && lane.is !== 'about' && etcdRequests);
 
 function requestsText(figures: PinnedFigures, other: PinnedFigures): string {
   const { run, requests, etcdRequests = 0 } = figures;
@@ -78,7 +90,7 @@ function requestsText(figures: PinnedFigures, other: PinnedFigures): string {
 /** The cells of a run's row. It counts the same kind of requests as the `other` run. */
 export const figureTexts = (figures: PinnedFigures, other = figures): string[] => [
   requestsText(figures, other),
-  workText(figures),
+  figures.work,
   bytesText(figures.bytes),
 ];
 
@@ -100,8 +112,8 @@ const UNLIKE = 'not comparable';
 export function differenceTexts(pinned: PinnedFigures, now: PinnedFigures): string[] {
   const isSameUnit = (pinned.scanned === undefined) === (now.scanned === undefined);
   const [before, after] = [pinned, now].map(({ scanned, keys }) => scanned ?? keys);
-  const isKnown = before !== undefined && after !== undefined;
-  const work = isKnown && !isSameUnit ? UNLIKE : differenceText(before, after, 'fewer');
+  const hasBoth = before !== undefined && after !== undefined;
+  const work = hasBoth && !isSameUnit ? UNLIKE : differenceText(before, after, 'fewer');
   if (pinned.run.served !== now.run.served) return [UNLIKE, work, UNLIKE];
 
   const requests = countsEtcdRequests(pinned, now) ? 'etcdRequests' : 'requests';
@@ -128,8 +140,8 @@ export function apiRequestsText(pinned: PinnedFigures, now: PinnedFigures): stri
 }
 
 /** The keys in etcd's largest reply to an API server; 0 if that is unknown. */
-function largestReply({ run, keys = 0, pages }: PinnedFigures): number {
-  if (!wholeEtcdCost(run)?.isFromEtcd) return 0;
+function largestReply({ run, lane, keys = 0, pages }: PinnedFigures): number {
+  if (!run.served || servedByOf(lane) !== 'etcd') return 0;
   if (pages.length > 0) return pages.reduce((most, page) => Math.max(most, page.keys), 0);
 
   // Only a selector makes a page larger than the limit.
@@ -161,7 +173,7 @@ export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
     before.query.resource === after.query.resource && pinned.returned === now.returned;
   if (keepsRows && before.query.namespace === '' && after.query.namespace !== '')
     sentences.push('A list in one namespace would miss later matches elsewhere.');
-  const workedOut = [pinned, now].find(({ isWorkedOut }) => isWorkedOut);
+  const workedOut = [pinned, now].find(({ lane }) => isKnown(lane) && lane.is !== 'measured');
   if (workedOut)
     sentences.push(
       `The API server's ${workedOut.scanned === undefined ? 'keys' : 'scans'} are worked out, not measured.`,

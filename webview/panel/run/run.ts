@@ -84,7 +84,7 @@ export interface Run {
   readonly lost: number;
   readonly requests: readonly RunRequest[];
   readonly pages: readonly RunPage[];
-  /** Through an API server. That of the earlier pages stays until the new one is here, so that rows do not jump. */
+  /** What the language server worked out. That of the earlier pages stays until the new one is here, so that rows do not jump. */
   readonly etcdCost?: EtcdCost | undefined;
   readonly isWorkingOut?: boolean;
   /** Added to a request's own number: requests of the lists before this one. */
@@ -179,7 +179,7 @@ export function freshRun(
 export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
   run.served ? run.pages : run.requests;
 
-/** etcd's worked-out cost for a run through an API server. Undefined while it lacks the run's last list. */
+/** The run's worked-out cost. Undefined while it lacks the run's last list. */
 export const wholeEtcdCost = (run: Run): EtcdCost | undefined =>
   isRunning(run) || run.isWorkingOut ? undefined : run.etcdCost;
 

@@ -1,6 +1,7 @@
-/** The figures of a run that its sentence does not have. */
+/** The figures of a run that its plan does not have. */
 import { ratioText } from '#common/text/figures';
 import { bytesText, counted } from '#common/text/numbers';
+import { servedByCounters } from '#protocol/costs/costPlan';
 import { isServed, type ServedTotal } from '#protocol/costs/served';
 import { isRunning, type Run } from './run';
 import { ownReadsText } from './totalsText';
@@ -37,14 +38,17 @@ export function runDetails(run: Run): Detail[] {
   return details.filter(([, value]) => value !== '');
 }
 
+const SERVED_FROM = { cache: 'watch cache', etcd: 'etcd', both: 'watch cache and etcd' };
+
 function servedDetails(run: Run, { counts, resourceVersion }: ServedTotal): Detail[] {
   const parts = [counts?.watchCache, counts?.etcd].filter((part) => part !== undefined);
-  const isKnown = parts.length > 0 && parts.every(({ evaluated }) => evaluated !== undefined);
+  const isOfThisList = counts?.otherLists === 0 && parts.length > 0;
+  const isKnown = isOfThisList && parts.every(({ evaluated }) => evaluated !== undefined);
   const evaluated = parts.reduce((sum, part) => sum + (part.evaluated ?? 0), 0);
-  const from = [counts?.watchCache && 'watch cache', counts?.etcd && 'etcd'].filter(Boolean);
+  const from = servedByCounters(counts);
   const details: Detail[] = [
     ['Evaluated', isKnown ? counted(evaluated, 'object') : ''],
-    ['Served from', from.join(' and ')],
+    ['Served from', from ? SERVED_FROM[from] : ''],
     ['resourceVersion', resourceVersion ?? ''],
     ['Sizes', 'of the JSON, not of the stored values'],
     ['Our own reads', ownReadsText(run)],

@@ -6,6 +6,7 @@ import { skippedIn } from '#protocol/costs/listCost';
 import { isServed } from '#protocol/costs/served';
 import { finalPhase, isRunning, withTokens } from './run';
 import type { Run, RunPage, RunRequest, Snapshot } from './run';
+import { hasYourServer } from './runPlan';
 
 type Draft = { -readonly [K in keyof Run]: Run[K] };
 
@@ -95,10 +96,11 @@ function withRequests<R extends { readonly n: number }>(
 export function afterDone(run: Run, listId: string, done: ListDone): Run {
   if (listId !== run.listId) return run;
 
+  const served = isServed(done.total);
   return {
     ...ended(run, done.failure),
-    served: isServed(done.total),
-    isWorkingOut: isServed(done.total) && !done.failure,
+    served,
+    isWorkingOut: !done.failure && (served || hasYourServer(run)),
     total: addTotals(run.before, done.total, run.query.limit),
     ...(!done.failure && { complete: addTotals(run.completeBefore, done.total, run.query.limit) }),
     tokens: withTokens(run, [done.total]),

@@ -1,6 +1,5 @@
 /** The pages of a run, as the chart and Why? show them. */
 import { appliedFilters, findOwnFilter, LABEL_FILTER } from '#common/text/listFilters';
-import { counted } from '#common/text/numbers';
 import type { PageRead } from '#protocol/costs/estimate';
 import { etcdPagesOf } from '#protocol/costs/etcdCost';
 import { isOwnRead } from '#protocol/costs/listCost';
@@ -96,10 +95,6 @@ export function requestsMade(run: Run): number | null {
 
 export const hasGrown = ({ query }: Run, pages: readonly PageRead[]): boolean =>
   pages.some(({ asked }) => asked > Number(query.limit));
-
-/** What the pages add up to, such as `1,500 keys in 4 requests`. */
-export const pagesCostText = (pages: readonly PageRead[]): string =>
-  `${counted(sum(pages.map(({ keys }) => keys)), 'key')} in ${counted(pages.length, 'request')}`;
 
 export function filterName({ query }: Run): string {
   return (findOwnFilter(query) ?? appliedFilters(query)[0] ?? LABEL_FILTER).noun;

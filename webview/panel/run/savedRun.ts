@@ -1,6 +1,8 @@
 /** What a reload keeps of a run: its query and figures, but no rows, keys or tokens. */
 import * as v from 'valibot';
 import { headAndTail } from '#protocol/messages/keptRequests';
+import type { CostPlan } from '#protocol/costs/costPlan';
+import type { EtcdCost } from '#protocol/costs/etcdCost';
 import { ownReadsIn } from '#protocol/costs/listCost';
 import { HistoryEntry } from '#protocol/model';
 import { listOf, number, record, valueIfValid, type TypeOf } from '#protocol/messages/schema';
@@ -37,11 +39,6 @@ const KEPT_TEXTS: ReadonlySet<string> = new Set([
   'code',
   'whyUncounted',
   'why',
-  'summary',
-  // Of the API server's work. A placeholder for `basis` would make the whole run invalid.
-  'basis',
-  'from',
-  'to',
 ]);
 
 /**
@@ -52,6 +49,18 @@ function withoutNames<T>(figures: T): T {
   const replace = (name: string, value: unknown): unknown =>
     typeof value === 'string' && value !== '' && !KEPT_TEXTS.has(name) ? NOT_KEPT : value;
   return JSON.parse(JSON.stringify(figures, replace)) as T;
+}
+
+/** A plan's only free texts are the server's origin and a lane's message, which may name a host or a user. */
+function savedCost({ plan, ...cost }: EtcdCost): EtcdCost {
+  if (!plan) return withoutNames(cost);
+
+  const replace = (name: string, value: unknown): unknown => {
+    if (name === 'message') return undefined;
+    return name === 'server' ? '' : value;
+  };
+
+  return { ...withoutNames(cost), plan: JSON.parse(JSON.stringify(plan, replace)) as CostPlan };
 }
 
 /** What to keep of a run across a reload. Undefined if it has not ended, has failed or is too large. */
@@ -70,7 +79,7 @@ export function savedRun(run: Run | null): SavedRun | undefined {
     pages: headAndTail(run.pages),
     total: withoutNames(total),
     bytes: progressOf(run).bytes + (ownReadsIn(total).samples?.bytes ?? 0),
-    ...(etcdCost && { etcdCost: withoutNames(etcdCost) }),
+    ...(etcdCost && { etcdCost: savedCost(etcdCost) }),
     ...(source && { source }),
     ...(run.sentBy !== undefined && { sentBy: run.sentBy }),
     ...(kind && { kind }),

@@ -9,9 +9,8 @@ import type { TotalEntry } from '#protocol/model';
 import { isServed } from '#protocol/costs/served';
 import type { KeyRange } from '../chart/keyRange';
 import { completePages, isRunning, type Run, type RunRequest } from './run';
-import { barsOf, filterName, listReads, requestsMade, selectorsOf } from './runPages';
+import { barsOf, filterName, hasGrown, listReads, requestsMade, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
-import { whyServed } from './whyServed';
 
 export const percent = (part: number, whole: number): string => rateText(part / whole, 2);
 
@@ -52,7 +51,7 @@ export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   if (selectorsOf(run).length === 0 || run.skipped > 0 || matched >= evaluated) return '';
 
   const share = matched === 0 ? 'none' : percent(matched, evaluated);
-  const cause = `etcd cannot filter by ${filterName(run)}, and ${share} of the evaluated keys match.`;
+  const cause = `etcd cannot filter by ${filterName(run)}, and ${share} match.`;
   const limit = Number(run.query.limit);
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
   if (largest <= limit) return cause;
@@ -170,21 +169,27 @@ function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]):
   return [...pagesText(run, total, reads), why];
 }
 
-function cacheText(run: Run, { evaluated }: TotalEntry): string {
+function cacheText(run: Run): string {
   if (run.phase !== 'done') return '';
 
   const filled = isOnSnapshot(run)
     ? 'The cache was filled from the snapshot file.'
     : 'The cache lists from etcd when it starts, and then watches for changes.';
-  return `The watch cache answered this run: it checked ${objectsText(evaluated, run)} in memory. ${filled}`;
+  return `Our watch cache answered this run from memory. ${filled}`;
 }
 
-/** Explains a run's cost in a paragraph. Empty while the list runs, and if it read nothing. */
+/** Explains the worked-out bars of a list through an API server, if they grow. */
+function workedOutText(run: Run): string {
+  if (run.isWorkingOut || !hasGrown(run, barsOf(run))) return '';
+  return `etcd cannot filter by ${filterName(run)}. While too few objects match, a server without a watch cache asks etcd again for twice as many keys, up to ${thousands(MAX_PAGE_KEYS)}.`;
+}
+
+/** Explains a run's pages in a paragraph, without the figures of its plan. Empty while the list runs, and if it read nothing. */
 export function whyRun(run: Run): string {
   const { total } = run;
   if (isRunning(run) || !total) return '';
-  if (isServed(total)) return whyServed(run, total);
-  if (total.servedBy === 'watchcache') return cacheText(run, total);
+  if (isServed(total)) return workedOutText(run);
+  if (total.servedBy === 'watchcache') return cacheText(run);
 
   const reads = listReads(run);
   if (total.servedBy === 'mixed') {

@@ -121,7 +121,7 @@ it.each([
 it('shows rows and bytes, not keys, in Recent', () => {
   const cost = '2 rows in 1 request · 4.6 kB · 45 ms';
   expect(runTooltip({ ...entry, total: { ...total, counts } })).toContain(
-    `${cost}.\nThe API server scanned 3,003 objects in its watch cache.`,
+    `${cost}.\nYour API server (unknown version, measured) read no keys from etcd, and scanned 3,003 objects in its watch cache.`,
   );
 });
 

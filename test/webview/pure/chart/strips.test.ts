@@ -113,12 +113,12 @@ describe('the strip of keys', () => {
 });
 
 describe('the line above the chart', () => {
-  const cause = 'etcd cannot filter by label, and 1 % of the evaluated keys match.';
+  const cause = 'etcd cannot filter by label, and 1 % match.';
   it.each([
     [runOf([{}]), cause],
     [runOf([{}, { limit: 200 }]), `${cause} So pages double.`],
     [runOf([{}, { limit: 10_000 }]), `${cause} So pages grow to the cap.`],
-    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none of the evaluated keys match.'],
+    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none match.'],
     [runOf([{ matched: 100 }]), ''],
     [runOf([{}], { skipped: 1 }), ''],
     [runOf([{}], { query: defaultQuery }), ''],

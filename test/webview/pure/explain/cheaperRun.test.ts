@@ -7,6 +7,7 @@ import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { initialState } from '../../../../webview/panel/state';
 import * as data from '../../support/data';
+import { fromEtcd, inCache, planOf } from '../../support/plans';
 import { servedTotal, shopRows, workedOut } from '../../support/served';
 
 const query = { ...emptyQuery, labelSelector: 'app', limit: '100' };
@@ -22,7 +23,7 @@ const onContext = (cost: Partial<EtcdCost>, over: Partial<ListQuery> = {}): Run 
   ...onEtcd(over),
   served: true,
   total: servedTotal({ continue: '', returned: 40 }),
-  etcdCost: { lists: [workedOut(700, 700, [100, 200, 400])], summary: '', ...cost },
+  etcdCost: { lists: [workedOut(700, 700, [100, 200, 400])], ...cost },
 });
 const withTokens = (run: Run, length: number): Run => ({
   ...run,
@@ -33,9 +34,9 @@ describe('the offer of a namespace', () => {
   it.each<[string, Run]>([
     ['etcd', onEtcd(byNode)],
     ['our watch cache', onEtcd({}, { servedBy: 'watchcache' })],
-    ["a context's cache", onContext({ scanned: 700 })],
+    ["a context's cache", onContext({ plan: planOf(inCache(700)) })],
     ['a context with an unknown scan', onContext({})],
-    ["a context's etcd", onContext({ isFromEtcd: true }, byNode)],
+    ["a context's etcd", onContext({ plan: planOf(fromEtcd(700, 3)) }, byNode)],
   ])('is made on %s', (_, run) => {
     expect(chooseOffer(run)).toEqual({
       label: 'All 40 matches are now in shop.',

@@ -24,7 +24,7 @@ const pages = workedOut(300, 300, [100, 200]);
 const lastRun = {
   connectionNumber: 4,
   total: servedDone({ returned: 7, continue: '' }).total,
-  etcdCost: { lists: [pages], summary: '' },
+  etcdCost: { lists: [pages] },
 };
 
 async function opened(given: Partial<QueryToExplain>, run: Run | null = null) {

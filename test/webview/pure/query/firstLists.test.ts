@@ -107,7 +107,7 @@ describe('the offer of all namespaces', () => {
 });
 
 describe('the link to the doubling pages', () => {
-  const served = { served: true, etcdCost: { lists: [workedOut(40, 40, [40])], summary: '' } };
+  const served = { served: true, etcdCost: { lists: [workedOut(40, 40, [40])] } };
   const entry = data.history[0]!;
 
   it('keeps the resource and the namespace of the list', () => {

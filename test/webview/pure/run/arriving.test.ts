@@ -10,7 +10,8 @@ import {
 } from '../../../../webview/panel/run/requestColumns';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterEvents, afterRefusal } from '../../../../webview/panel/run/runEvents';
-import { sentenceOf } from '../../../../webview/panel/run/totalsText';
+import { planOfRun } from '../../../../webview/panel/run/runPlan';
+import { planText } from '#test/planText';
 import { announcement } from '../../../../webview/panel/views/run/live';
 import { started } from '../../support/served';
 
@@ -45,9 +46,7 @@ const cellTexts = <R>({ columns }: RequestTable<R>, request: R): string[] =>
   columns.map(({ text }) => text(request));
 
 it('shows how much of a page is here', () => {
-  expect(sentenceOf(fromEtcd)).toBe(
-    '0 pods so far · 1 request · 0 keys read · receiving 6.2 of 17.0 MB',
-  );
+  expect(planText(fromEtcd)).toBe('0 keys · 1 request · 6.2 MB → 0 pods · so far…');
   expect(cellTexts(etcdTable, fromEtcd.requests[0]!)).toContain('6.2 MB');
   expect(announcement(fromEtcd)).toBe(
     '1 request, receiving 6.2 of 17.0 MB, 0 keys fetched, 0 rows so far.',
@@ -56,13 +55,13 @@ it('shows how much of a page is here', () => {
 
 it('adds the bytes of earlier pages', () => {
   const first = { ...request, n: 0, bytes: 8_500_000, ended: true };
-  expect(sentenceOf({ ...fromEtcd, requests: [first, ...fromEtcd.requests] })).toMatch(
-    / · 14\.7 MB · receiving 6\.2 of 17\.0 MB$/,
+  expect(planText({ ...fromEtcd, requests: [first, ...fromEtcd.requests] })).toMatch(
+    / · 14\.7 MB → /,
   );
 });
 
 it('shows only the bytes received if the size is unknown', () => {
-  expect(sentenceOf(served)).toBe('0 pods so far · 1 request to the API server · 6.2 MB');
+  expect(planOfRun(served).got.bytes).toBe(received);
   expect(cellTexts(apiServerTable, served.pages[0]!)).toEqual(['1', '100', '…', '6.2 MB', '…', '']);
   const waiting = { ...started(1), ended: false };
   expect(cellTexts(apiServerTable, waiting)).toEqual(['1', '100', '…', '…', '…', '']);

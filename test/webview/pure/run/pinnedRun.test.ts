@@ -1,7 +1,7 @@
 /** The figures of a pinned run, on every kind of source. */
 import { describe, expect, it } from 'vitest';
 import { UNKNOWN } from '#common/text/figures';
-import type { EtcdCost } from '#protocol/costs/etcdCost';
+import type { Lane } from '#protocol/costs/costPlan';
 import type { TotalEntry } from '#protocol/model';
 import type { ServerCounts } from '#protocol/costs/served';
 import { chartContent } from '../../../../webview/panel/chart/chartContent';
@@ -16,8 +16,8 @@ import {
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterDone } from '../../../../webview/panel/run/runEvents';
-import { sentenceOf } from '../../../../webview/panel/run/totalsText';
 import * as data from '../../support/data';
+import * as plans from '../../support/plans';
 import { servedDone, workedOut } from '../../support/served';
 
 const started = freshRun('a', { ...emptyQuery, limit: '100' }, false);
@@ -29,7 +29,7 @@ function doubled(requests: number): Run {
   const sizes = Array.from({ length: requests }, (_, at) => 100 * 2 ** at);
   return {
     ...onContext({ etcd: { requests, fetched, returned: 100 }, otherLists: 0 }),
-    etcdCost: { lists: [workedOut(fetched, fetched, sizes)], summary: '' },
+    etcdCost: { lists: [workedOut(fetched, fetched, sizes)] },
   };
 }
 
@@ -40,7 +40,6 @@ describe('a pinned run', () => {
     ['both of them', undefined, onEtcd({ servedBy: 'mixed' })],
     ["an API server's etcd", 700, doubled(3)],
     ['its etcd among other lists', undefined, onContext({ etcd: { fetched: 9 }, otherLists: 1 })],
-    ['its cache among other lists', 0, onContext({ watchCache: {}, otherLists: 1 })],
     ['a server whose counters did not grow', undefined, onContext({ otherLists: 0 })],
   ])('counts the keys that a list from %s read from etcd as %s', (_, keys, run) => {
     expect(figuresOf(run).keys).toBe(keys);
@@ -68,19 +67,21 @@ describe('a pinned run', () => {
 });
 
 describe('the difference on a context without counters', () => {
-  const costing = (cost: Partial<EtcdCost>, labelSelector = 'app'): Run => ({
+  const costing = (lane: Lane, sizes = [100, 200, 400], labelSelector = 'app'): Run => ({
     ...afterDone(started, 'a', servedDone()),
     query: { ...started.query, labelSelector },
     isWorkingOut: false,
-    etcdCost: { lists: [workedOut(900, 400, [100, 200, 400])], summary: '', ...cost },
+    etcdCost: { ...plans.costOf(lane), lists: [workedOut(900, 400, sizes)] },
   });
-  const fromEtcd = costing({ isFromEtcd: true });
-  const cached = costing({ scanned: 900 });
-  const walk = { isFromEtcd: true, lists: [workedOut(70, 70, [])] };
+  const fromEtcd = costing(plans.fromEtcd(700, 3));
+  const cached = costing(plans.inCache(900));
+  const unknown = costing({ is: 'unknown', why: 'noCount' });
+  const walk = costing(plans.aboutKeys(70), []);
+  const undecided = costing(plans.eitherOr(plans.inCache(900), plans.aboutKeys(70)), []);
 
   it.each<[string, string, Run, Run]>([
-    ['keys', '90 % fewer', fromEtcd, costing({ ...walk, lists: [workedOut(70, 70, [70])] })],
-    ['scans', '50 % fewer', cached, costing({ scanned: 450 })],
+    ['keys', '90 % fewer', fromEtcd, costing(plans.fromEtcd(70, 1), [70])],
+    ['scans', '50 % fewer', cached, costing(plans.inCache(450))],
     [
       'a counted scan',
       '90 % fewer',
@@ -88,16 +89,15 @@ describe('the difference on a context without counters', () => {
       onContext({ watchCache: { evaluated: 90 }, otherLists: 0 }),
     ],
     ['keys and a scan', 'not comparable', fromEtcd, cached],
-    ['an unknown scan and a known one', UNKNOWN, costing({}), cached],
-    ['a known scan and an unknown one', UNKNOWN, cached, costing({})],
-    ['a walk', '90 % fewer', fromEtcd, costing(walk, '')],
-    ['a walk with a selector', UNKNOWN, fromEtcd, costing(walk)],
-    ['a run that was stored without its scan', UNKNOWN, fromEtcd, costing({})],
+    ['an unknown scan and a known one', UNKNOWN, unknown, cached],
+    ['a known scan and an unknown one', UNKNOWN, cached, unknown],
+    ['a walk', '90 % fewer', fromEtcd, walk],
+    ['an either-or', UNKNOWN, fromEtcd, undecided],
   ])('of %s is "%s"', (_, text, pinned, now) => {
     expect(differenceTexts(figuresOf(pinned), figuresOf(now))[1]).toBe(text);
   });
 
-  const onePage = costing({ ...walk, lists: [workedOut(700, 700, [700])] });
+  const onePage = costing(plans.fromEtcd(700, 1), [700]);
   const inSevenLists = (run: Run): Run => ({ ...run, total: servedDone({ requests: 7 }).total });
 
   it("is in etcd's requests, if they are known for both runs", () => {
@@ -111,8 +111,8 @@ describe('the difference on a context without counters', () => {
   });
 
   it('is otherwise in the requests to the API server', () => {
-    const [pinned, now] = [figuresOf(inSevenLists(costing(walk))), figuresOf(fromEtcd)];
-    expect(figureTexts(pinned, now).slice(0, 2)).toEqual(['7 API requests', 'at least 70 keys']);
+    const [pinned, now] = [figuresOf(inSevenLists(walk)), figuresOf(fromEtcd)];
+    expect(figureTexts(pinned, now).slice(0, 2)).toEqual(['7 API requests', '~70 keys']);
     expect(figureTexts(now, pinned)[0]).toBe('1 API request');
     expect(differenceTexts(pinned, now)[0]).toBe('86 % fewer');
     expect(apiRequestsText(pinned, now)).toBe('');
@@ -120,28 +120,15 @@ describe('the difference on a context without counters', () => {
 
   it("names etcd's largest reply, if only the pages have changed", () => {
     const text = (now: Run) => largestReplyText(figuresOf(onePage), figuresOf(now));
-    const counts = { etcd: { fetched: 700 }, watchCache: { evaluated: 9 }, otherLists: 0 };
-    const allPages = costing({ ...walk, lists: [workedOut(700, 700, [])] }, '');
+    const allPages = costing(plans.fromEtcd(700, 7), [], '');
     expect(text(fromEtcd)).toBe("etcd's largest reply now has 400 keys instead of 700.");
     expect(text(allPages)).toBe("etcd's largest reply now has 100 keys instead of 700.");
-    const countedInCache = { ...cached, total: servedDone({ counts }).total };
-    for (const other of [onePage, countedInCache, costing(walk), costing(walk, '')])
-      expect(text(other)).toBe('');
+    for (const other of [onePage, cached, walk, undecided]) expect(text(other)).toBe('');
   });
 
-  it("has the server's work in each headline, once that is known", () => {
-    const headline = (run: Run) => sentenceOf(run).split(' · ').slice(0, -2).join(' · ');
-    expect(headline(fromEtcd)).toBe('100 pods · 700 keys in 3 etcd requests (worked out)');
-    expect(headline(inSevenLists(costing(walk)))).toBe(
-      '100 pods in 7 API requests · at least 70 keys from etcd (worked out)',
-    );
-    expect(headline({ ...fromEtcd, isWorkingOut: true })).toBe(
-      '100 pods in 1 request to the API server',
-    );
-  });
-
-  it('names no keys for a run that the cache may have served', () => {
-    expect(figureTexts(figuresOf(costing({})))[1]).toBe('reads unknown');
+  it('names both figures, or none, for a run that the cache may have served', () => {
+    expect(figureTexts(figuresOf(undecided))[1]).toBe('0 or ~70 keys');
+    expect(figureTexts(figuresOf(unknown))[1]).toBe('keys unknown');
   });
 
   it('compares only the keys with those of an etcd, and says that they are worked out', () => {

@@ -21,7 +21,8 @@ import { runDetails } from '../../../../webview/panel/run/runDetails';
 import { savedState } from '../../../../webview/panel/savedState';
 import { initialState, reduce } from '../../../../webview/panel/state';
 import { emptyQuery, setOptions } from '../../../../webview/panel/query/query';
-import { ownReadsText, rowsText, sentenceOf } from '../../../../webview/panel/run/totalsText';
+import { ownReadsText, rowsText } from '../../../../webview/panel/run/totalsText';
+import { planText } from '#test/planText';
 import * as data from '../../support/data';
 
 const fresh = (): Run => freshRun('a', emptyQuery, false);
@@ -203,25 +204,25 @@ describe('a sample before a list without a limit', () => {
   const total = data.total({ requests: 2, fetched: 300, returned: 1, durationMs: 42, samples });
   const kind = { one: 'Pod', many: 'Pods' };
   const apart = 'Not counted: 1 request to estimate the size first (100 keys, 2.0 kB, 12 ms).';
-  const cost = '1 request · 300 keys read · 7.0 kB · 30 ms';
+  const cost = '300 keys · 1 request · 7.0 kB → 1 Pod · 30 ms';
 
   it('is shown separately during and after the list', () => {
     const running = afterEvents(fresh(), [
       event(0, { kind: 'columns', columns: { resource: 'pods', headers: [], kind } }),
       ...requests.map((request) => event(request.n, { kind: 'request', request, done: true })),
     ]);
-    expect([sentenceOf(running), ownReadsText(running)]).toEqual([
-      '0 Pods so far · 1 request · 300 keys read · 7.0 kB',
+    expect([planText(running), ownReadsText(running)]).toEqual([
+      '300 keys · 1 request · 7.0 kB → 0 Pods · so far…',
       apart,
     ]);
     const done = afterDone(running, 'a', data.done({ total }));
-    expect([sentenceOf(done), ownReadsText(done)]).toEqual([`1 Pod took ${cost}`, apart]);
+    expect([planText(done), ownReadsText(done)]).toEqual([cost, apart]);
     expect(ownReadsText(fresh())).toBe('');
   });
 
   it('is shown separately in a past run whose requests were dropped', () => {
     const past = pastRun({ ...data.history[0]!, requests: [], total, bytes: 9000, kind });
-    expect([sentenceOf(past), ownReadsText(past)]).toEqual([`1 Pod took ${cost}`, apart]);
+    expect([planText(past), ownReadsText(past)]).toEqual([cost, apart]);
   });
 
   it('is summed over the lists of a run', () => {
@@ -237,7 +238,7 @@ it('shows the figures of a stopped past run, and no failure', () => {
   const failure = { code: 'cancelled', sentence: 'Stopped.' } as const;
   const past = pastRun({ ...data.history[0]!, failure });
   expect(past.failure).toBeNull();
-  expect(sentenceOf(past)).toMatch(/ took .* · stopped$/);
+  expect(planText(past)).toMatch(/ keys · .* · stopped$/);
   expect(pastRun({ ...data.history[0]!, failure: { ...failure, code: 'etcd' } }).phase).toBe(
     'failed',
   );
@@ -336,14 +337,14 @@ describe('the end of a list', () => {
       event(1, { kind: 'request', request: data.request(2), done: true }),
     ]);
     const apart = 'Not counted: 1 request to check for RangeStream.';
-    expect(sentenceOf(asked)).toContain(' · 1 request · ');
+    expect(planText(asked)).toContain(' · 1 request · ');
     expect(ownReadsText(asked)).toBe(apart);
     const { total } = data.done();
     const first = { ...total, requests: 2, refusedStreams: 1 };
     const both = addTotals(first, { ...total, requests: 3 }, '');
     expect(both).toMatchObject({ requests: 5, refusedStreams: 1 });
     const done = afterDone(asked, 'a', data.done({ total: first }));
-    expect(sentenceOf(done)).toContain(' took 1 request · ');
+    expect(planText(done)).toContain(' · 1 request · ');
     expect(ownReadsText(done)).toBe(apart);
   });
 

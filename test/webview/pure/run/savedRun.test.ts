@@ -15,7 +15,7 @@ import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents'
 import { MAX_SAVED_RUN_LENGTH, savedRun } from '../../../../webview/panel/run/savedRun';
 import { readSaved, savedState } from '../../../../webview/panel/savedState';
 import { initialState, reduce } from '../../../../webview/panel/state';
-import { sentenceOf } from '../../../../webview/panel/run/totalsText';
+import { planText } from '#test/planText';
 import { whyRun } from '../../../../webview/panel/run/whyRun';
 import * as data from '../../support/data';
 import { firstPageCost, page, servedDone } from '../../support/served';
@@ -68,7 +68,7 @@ const reload = (state: PanelState): PanelState =>
   open(JSON.parse(JSON.stringify(savedState(state))));
 
 const shown = (run: Run) => ({
-  sentence: sentenceOf(run),
+  sentence: planText(run),
   details: runDetails(run),
   why: whyRun(run),
   chart: chartContent(run)?.summary,
@@ -185,7 +185,7 @@ describe('a reload', () => {
     const events = Array.from({ length: 5000 }, (_, index) => requestEvent(index + 1));
     const long = ran(events, data.done({ total: data.total({ requests: 5000 }) }));
     const { run } = reload(stateOf(long));
-    expect(sentenceOf(run!)).toBe(sentenceOf(long));
+    expect(planText(run!)).toBe(planText(long));
     expect(chartContent(run!)?.summary).toContain('200 of 5,000 requests');
   });
 
@@ -215,10 +215,7 @@ describe('a reload', () => {
 });
 
 it("keeps a run on a context with the API server's work, but not that server's name", () => {
-  const cases = [{ versions: { from: '1.34' }, work: { keys: 0, scanned: 240 } }];
-  const cluster = { server: 'Kubernetes 1.34 (from context a)', basis: 'defaults', cases } as const;
-  const run = { ...ran([], data.done()), etcdCost: { ...firstPageCost, cluster } };
-  const kept = savedRun(run)?.entry.etcdCost?.cluster;
-  expect(kept).toMatchObject({ basis: 'defaults', cases });
-  expect(kept?.server).not.toBe(cluster.server);
+  const run = { ...ran([], data.done()), isWorkingOut: false, etcdCost: firstPageCost };
+  const { yours } = firstPageCost.plan!;
+  expect(savedRun(run)?.entry.etcdCost?.plan?.yours).toEqual({ ...yours, server: '' });
 });

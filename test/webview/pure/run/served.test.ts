@@ -2,9 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { addTotals } from '#protocol/costs/addTotals';
 import { valueIfValid } from '#protocol/messages/schema';
-import type { ServedTotal, ServerCounts, WorkedOut } from '#protocol/costs/served';
-import { serverCountsText } from '#protocol/wording/servedText';
-import { chartContent, workedOutTitle } from '../../../../webview/panel/chart/chartContent';
+import type { ServedTotal, WorkedOut } from '#protocol/costs/served';
+import { chartContent } from '../../../../webview/panel/chart/chartContent';
 import { keyRangeOf } from '../../../../webview/panel/chart/keyRange';
 import { cautions, figuresOf } from '../../../../webview/panel/run/pinnedRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
@@ -13,11 +12,12 @@ import { runDetails } from '../../../../webview/panel/run/runDetails';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
 import { restoredRun, SavedRun, savedRun } from '../../../../webview/panel/run/savedRun';
 import { initialState, reduce } from '../../../../webview/panel/state';
-import { sentenceOf } from '../../../../webview/panel/run/totalsText';
+import { planText } from '#test/planText';
 import { outcome } from '../../../../webview/panel/views/query/history';
 import { announcement } from '../../../../webview/panel/views/run/live';
 import { whyRun } from '../../../../webview/panel/run/whyRun';
 import * as data from '../../support/data';
+import { costOf, fromEtcd, inCache } from '../../support/plans';
 import {
   forbidden,
   fromCache,
@@ -34,22 +34,6 @@ const ran = (over: Partial<ServedTotal>): Run =>
   afterDone(freshRun('a', query, false), 'a', servedDone(over));
 
 describe("the API server's counters", () => {
-  it.each<[ServerCounts, string]>([
-    [fromCache.counts, 'The API server scanned 3,003 objects in its watch cache.'],
-    [{ etcd, otherLists: 0 }, 'The API server read 12,700 keys from etcd in 7 requests.'],
-    [
-      { etcd: { fetched: 1 }, watchCache: {}, otherLists: 2 },
-      'The API server answered from its watch cache and read 1 key from etcd, including 2 lists of other clients.',
-    ],
-    [
-      { etcd: {}, otherLists: 1 },
-      'The API server read from etcd, including 1 list of another client.',
-    ],
-    [{ otherLists: 0 }, ''],
-  ])('name only what was reported: %j', (counts, text) => {
-    expect(serverCountsText({ counts })).toBe(text);
-  });
-
   it('add up over pages, except for a figure that one page lacks', () => {
     const first = servedTotal({ counts: { etcd, otherLists: 1 } });
     const second = servedTotal({ counts: { ...fromCache.counts, etcd: { fetched: 300 } } });
@@ -81,13 +65,19 @@ describe("the API server's counters", () => {
       ['Served from', 'watch cache and etcd'],
     ]);
   });
+
+  it("name no source in Details if another client's list may have used one of the two", () => {
+    const among = (counts: object) => runDetails(ran({ counts: { ...counts, otherLists: 1 } }))[0];
+    expect(among({ ...fromCache.counts, etcd })).toEqual(['resourceVersion', '84213']);
+    expect(among({ etcd })).toEqual(['Served from', 'etcd']);
+  });
 });
 
 describe('worked-out pages', () => {
   const first = workedOut(3003, 1200, [100, 200, 400, 800]);
   const second = workedOut(1803, 150, [100, 200], 1);
   const refused: WorkedOut = { why: 'failed', message: 'pods "web-1" is private', ownRequests: [] };
-  const etcdCost = { lists: [first], summary: 'From etcd, it takes 4 requests.' };
+  const etcdCost = { ...costOf(inCache(3003), { uncached: fromEtcd(1500, 4) }), lists: [first] };
   const costing = (...lists: WorkedOut[]): Run => ({
     ...ran({}),
     isWorkingOut: false,
@@ -101,44 +91,13 @@ describe('worked-out pages', () => {
     expect(chart?.drawing.pages.map(({ unused }) => unused)).toEqual([0, 0, 0, 300]);
   });
 
-  it('are not called hypothetical if etcd serves the list', () => {
-    const run = { ...costing(first), etcdCost: { ...etcdCost, isFromEtcd: true } };
-    expect(workedOutTitle(run)).toBe('How etcd serves this list');
-    expect(whyRun(run)).toContain('The bars show what etcd sends for this list: 1,500 keys');
-    expect(workedOutTitle(costing(first))).toBe('If etcd served this list');
-  });
-
-  it('are not added up in the caption if the headline has their sum', () => {
-    const run = { ...costing(first), etcdCost: { ...etcdCost, isFromEtcd: true } };
-    expect(sentenceOf(run)).toContain('1,500 keys in 4 etcd requests');
-    expect(chartContent(run)?.caption).toBe(
-      'Page sizes grow, as it cannot filter by label (worked out)',
+  it('are explained by Why? if they grow, without a figure of the plan', () => {
+    expect(whyRun(costing(first))).toBe(
+      'etcd cannot filter by label. While too few objects match, a server without a watch cache asks etcd again for twice as many keys, up to 10,000.',
     );
-  });
-
-  it('are explained by the caption and by Why?', () => {
-    expect(chartContent(costing(first))?.caption).toBe(
-      '1,500 keys in 4 requests, as it cannot filter by label (worked out)',
-    );
-    expect(whyRun(costing(first))).toContain(
-      'in one reply. The bars show what etcd would send if it served this list: 1,500 keys in 4 requests, worked out and not measured. etcd cannot filter by label. While too few objects match, Kubernetes asks etcd again for twice as many keys, up to 10,000. The hatched part is 300 keys fetched but not needed.',
-    );
-  });
-
-  it('are not said to grow if one page is enough', () => {
-    const run = costing(workedOut(3003, 100, [100]));
-    expect(chartContent(run)?.caption).toBe('Page size of each round trip (worked out)');
-    expect(whyRun(run)).toMatch(/100 keys in 1 request, worked out and not measured\.$/);
-  });
-
-  it('explain the doubling once if the counters show it too', () => {
-    const total = servedTotal({ counts: { etcd, otherLists: 0 } });
-    expect(whyRun({ ...costing(first), total }).match(/twice as many/g)).toHaveLength(1);
-  });
-
-  it('are left out of Why? unless there are bars for the whole run', () => {
-    expect(whyRun({ ...costing(first), isWorkingOut: true })).not.toContain('bars');
-    expect(whyRun(costing(workedOut(3003, 3003, [])))).not.toContain('bars');
+    expect(whyRun(costing(workedOut(3003, 100, [100])))).toBe('');
+    expect(whyRun(costing(workedOut(3003, 3003, [])))).toBe('');
+    expect(whyRun({ ...costing(first), isWorkingOut: true })).toBe('');
   });
 
   it('have no strip without a selector', () => {
@@ -192,9 +151,23 @@ describe('worked-out pages', () => {
   });
 
   it("survive a reload without the server's message, unless they lack the last page", () => {
-    expect(restoredRun(savedRun(costing(first))!).etcdCost).toEqual(etcdCost);
+    const yours = { ...etcdCost.plan!.yours, server: '' };
+    const saved = { ...etcdCost, plan: { ...etcdCost.plan, yours } };
+    expect(restoredRun(savedRun(costing(first))!).etcdCost).toEqual(saved);
+    const failed = costOf({ is: 'unknown', why: 'failed', message: 'web-1' });
+    expect(JSON.stringify(savedRun({ ...costing(), etcdCost: failed })!)).not.toContain('web-1');
     expect(JSON.stringify(savedRun(costing(refused)))).not.toContain('web-1');
     expect(savedRun({ ...costing(first), isWorkingOut: true })?.entry.etcdCost).toBeUndefined();
+  });
+
+  it('are kept from a run that 1.6.0 has saved, without its guess of who served them', () => {
+    const cases = [{ versions: {}, work: { keys: 0, scanned: 3003 } }];
+    const cluster = { server: 'not kept', basis: 'defaults', cases };
+    const old = { lists: [first], summary: 'The cache answers.', scanned: 3003, cluster };
+    const entry = { ...savedRun(ran({}))!.entry, etcdCost: old };
+    const run = restoredRun(valueIfValid(SavedRun, { entry })!);
+    expect(chartContent(run)?.drawing.pages).toHaveLength(4);
+    expect(figuresOf(run).work).toBe('keys unknown');
   });
 
   it('are absent in a run that 1.0.0 has saved, which still shows its counters', () => {
@@ -210,43 +183,11 @@ describe('worked-out pages', () => {
   });
 });
 
-describe('Why?', () => {
-  const sent = 'The API server sent 100 pods as 230.0 kB of JSON, in one reply.';
-
-  it.each<[Partial<ServedTotal>, string]>([
-    [
-      fromCache,
-      'It scanned 3,003 pods in its watch cache to find those that match app=nginx. It read no objects from etcd.',
-    ],
-    [
-      { counts: { etcd, otherLists: 0 } },
-      'It read 12,700 keys from etcd in 7 requests. etcd cannot filter by app=nginx, so the API server checked 9,901 pods and dropped 9,801. Its counters do not show the size of each request to etcd. While too few objects match, Kubernetes asks etcd again for twice as many keys, up to 10,000.',
-    ],
-    [
-      { counts: { etcd: { ...etcd, requests: 1 }, otherLists: 3 } },
-      'It read 12,700 keys from etcd in 1 request. These counts include 3 lists of other clients, so this list alone may have cost less.',
-    ],
-    [
-      { counts: { ...fromCache.counts, etcd: { fetched: 900 } } },
-      'It served some pages from its watch cache, and the others from etcd. It scanned 3,003 pods in its watch cache to find those that match app=nginx. It read 900 keys from etcd.',
-    ],
-    [forbidden, "Without the server's counters, we cannot tell how many objects it scanned."],
-  ])('says only what was measured or counted: %j', (over, text) => {
-    expect(whyRun(ran(over))).toBe(`${sent} ${text}`);
-  });
-
-  it('says why several pages scan more objects than there are', () => {
-    expect(whyRun(ran({ ...fromCache, requests: 4 }))).toMatch(
-      /in 4 pages of at most 100\. .* An object counts again for each page that scans it\.$/,
-    );
-  });
-});
-
 it('counts no keys before, during or after a list through an API server', () => {
   const connected = reduce(initialState(), { type: 'status', status: onContext() });
   const begin = { listId: 'a', query, follow: true, cause: 'fresh', continueToken: '' } as const;
   const run = reduce(connected, { type: 'run', at: 0, ...begin }).run!;
-  expect(sentenceOf(run)).toBe('0 pods so far · 0 requests to the API server · 0 B');
+  expect(planText(run)).toBe('… → 0 pods · so far…');
   const body = { kind: 'page', page: page(1), done: true } as const;
   const running = afterEvents(run, [{ listId: 'a', seq: 0, body }]);
   expect(announcement(running)).toBe('1 request, 0 rows so far.');

@@ -1,18 +1,23 @@
 /** The chart of a run, with a bar for each page and a strip of its keys. It grows while the list runs. */
 import type { VNode } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { counted } from '#common/text/numbers';
-import { chartContent, workedOutTitle, type ChartContent } from '../../chart/chartContent';
-import { isReadAtOnce, keyRangeOf, type KeyRange } from '../../chart/keyRange';
+import { servedByOf } from '#protocol/costs/costPlan';
+import { chartContent, type ChartContent } from '../../chart/chartContent';
+import { BARS_HEIGHT } from '../../chart/chartLayout';
+import { isReadAtOnce, keyRangeOf } from '../../chart/keyRange';
 import type { PanelState } from '../../panelState';
 import { isPinned } from '../../run/pinnedRun';
 import { awaitsEtcdCost, isElsewhere, isRunning, requestsOf, type Run } from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
+import { planOfRun } from '../../run/runPlan';
 import { hidesRun } from '../../state';
 import { whyInShort } from '../../run/whyRun';
 import { PageBars, useWidth } from './pageBars';
 import { KeyStrip, markItems, Strip, type LegendItem } from './strips';
 import { focusById, type ViewProps } from '../view';
+
+/** The height of the bars below a plan of two lanes. */
+const LOW_BARS_HEIGHT = 84;
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
   const { run, pinned } = state;
@@ -32,9 +37,17 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
 
   // A list without a limit is one request, so it will get no strip.
   const awaitsStrip = isAwaited && Number(run.query.limit) > 0;
-  const why = run ? whyText(run, range, shown !== undefined) : '';
-  const explainsRange = range !== undefined && why !== '';
-  const hasContent = Boolean(shown ?? strip) || isAwaited || explainsRange;
+  const { name, hasRun, height } = laneOfBars(run);
+
+  // Without bars, a context has no pages to explain.
+  const why = run && range && (shown || !run.served) ? whyInShort(run, range) : '';
+  const hasContent = Boolean(shown ?? strip) || awaitsStrip || why !== '';
+  const caption = (
+    <span class="chart-why">
+      {name !== '' && <b>{`${name}: `}</b>}
+      {why || shown?.caption}
+    </span>
+  );
   const marks = run && shown ? marksOf(shown, run, strip !== undefined) : [];
   const showToken = (): void => {
     if (run)
@@ -54,12 +67,17 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
   const bars = useMemo(
     () =>
       shown && (
-        <PageBars drawing={{ ...shown.drawing, width }} summary={shown.summary} onSelect={select} />
+        <PageBars
+          drawing={{ ...shown.drawing, width, height }}
+          summary={shown.summary}
+          onSelect={select}
+        />
       ),
-    [shown, width],
+    [shown, width, height],
   );
   const classes = ['chart-box'];
   if (isFolded && shown) classes.push('folded');
+  if (shown && !hasRun) classes.push('would');
   if (isOfOtherConnection(state)) classes.push('elsewhere');
   return (
     <section
@@ -68,8 +86,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
       hidden={!hasContent || hidesRun(state)}
     >
       <div class="chart-head">
-        {run?.served && <p class="chart-title">{workedOutTitle(run)}</p>}
-        {why !== '' && <p class="chart-why">{why}</p>}
+        {!shown && why !== '' && <p>{caption}</p>}
         <button
           type="button"
           class="menu-button chart-fold"
@@ -77,7 +94,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
           aria-expanded={!isFolded}
           onClick={() => setFolded(!isFolded)}
         >
-          <span>{shown?.caption}</span>
+          {shown && caption}
           <span class="chevron" aria-hidden="true" />
         </button>
         {shown && <p class="chart-sizes">{shown.line}</p>}
@@ -111,17 +128,24 @@ function isOfOtherConnection({ run, status }: PanelState): boolean {
   return status.state === 'connecting' ? status.name !== run.connection : isElsewhere(run, status);
 }
 
-function whyText(run: Run, range: KeyRange | undefined, hasBars: boolean): string {
-  const why = range ? whyInShort(run, range) : '';
-  if (!run.served) return why;
+interface LaneOfBars {
+  /** Empty if the plan has only this lane. */
+  readonly name: string;
+  readonly hasRun: boolean;
+  readonly height: number;
+}
 
-  // The caption of worked-out bars says both.
-  if (hasBars) return '';
+/** The lane of the plan that the bars belong to. */
+function laneOfBars(run: Run | null): LaneOfBars {
+  const plan = run && planOfRun(run);
+  const hasTwoLanes = plan?.yours !== undefined && plan.uncached !== undefined;
+  const height = hasTwoLanes ? LOW_BARS_HEIGHT : BARS_HEIGHT;
+  if (!run?.served) return { name: hasTwoLanes ? 'This run' : '', hasRun: true, height };
 
-  // Without a strip, nothing else has the number of keys.
-  const lacksStrip = range !== undefined && isReadAtOnce(range, run);
-  const keys = lacksStrip ? `One request reads ${counted(range.evaluated, 'key')}. ` : '';
-  return `Worked out, not measured. ${keys}${why}`.trim();
+  // During Next page, the bars are still those of the earlier pages.
+  const { etcdCost } = run;
+  const hasRun = !etcdCost || servedByOf((etcdCost.plan ?? plan)?.yours?.lane) === 'etcd';
+  return { name: hasRun ? '' : 'Without a cache', hasRun, height };
 }
 
 /** The legend's items for the chart's bars, without those that the key range's legend already has. */

@@ -14,6 +14,8 @@ export interface Drawing {
   /** The size of a bar of full height. */
   readonly scale: number;
   readonly width: number;
+  /** Of the highest bar, in pixels. At most `BARS_HEIGHT`. */
+  readonly height: number;
   /** What the first row of labels counts. */
   readonly sizeTitle: string;
   /** False where matches are unknown. */
@@ -114,7 +116,10 @@ interface PageBarsProps {
   readonly onSelect?: (index: number) => void;
 }
 
-export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
+export function PageBars({ drawing: given, summary, onSelect }: PageBarsProps): VNode {
+  // Lower bars get a larger scale, and the empty room above them is cut off.
+  const drawing = { ...given, scale: (given.scale * BARS_HEIGHT) / given.height };
+  const top = BARS_HEIGHT - given.height;
   const { pages, scale, width, sizeTitle, hasMatches, omitted = 0, titleOf, pinned = [] } = drawing;
 
   // Empty pages reserve room for the outlines of a pinned run that has more pages.
@@ -150,10 +155,17 @@ export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
     return [outline, label('pinned-keys', bar.x + bar.width / 2, lastRow, thousands(keys))];
   };
 
-  const height = BASE + lastRow * ROW_HEIGHT + 1;
+  const height = BASE + lastRow * ROW_HEIGHT + 1 - top;
   const usedWidth = Math.min(width, LEFT + layout.extent + GAP);
   return (
-    <svg class="chart" role="img" aria-label={summary} width={usedWidth} height={height}>
+    <svg
+      class="chart"
+      role="img"
+      aria-label={summary}
+      width={usedWidth}
+      height={height}
+      viewBox={`0 ${top} ${usedWidth} ${height}`}
+    >
       {label('row-title', -LEFT, 1, sizeTitle)}
       {hasMatches && label('row-title', -LEFT, 2, 'matched')}
       {layout.bars.some(({ unusedHeight }) => unusedHeight > 0) && hatch()}

@@ -1,16 +1,19 @@
-/** The Explain tab: what this run read, and then what the list costs the user's API server. */
+/** The Explain tab: cheaper ways, and the reasons for the plan. It repeats no figure of a run's plan. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
+import type { CostPlan } from '#protocol/costs/costPlan';
 import type { Chain, ExplainedList, VersionSource } from '#protocol/messages/explain';
+import { planNote, yourSentence } from '#protocol/wording/planSentences';
 import type { ExplainState } from '../../explain/explainState';
 import { hidesRun } from '../../state';
-import type { Run } from '../../run/run';
-import { runPart } from '../../explain/runPart';
+import type { PanelState } from '../../panelState';
+import { planOfRun } from '../../run/runPlan';
 import { whyRun } from '../../run/whyRun';
 import { EstimateView } from './estimateView';
 import { Buttons, settingActions } from '../run/failure';
+import { chooseVersion, PlanView } from '../plan/planView';
 import { CheaperWays, CostList, FiguresTable } from './summaryView';
 import type { ViewProps } from '../view';
 
@@ -18,7 +21,9 @@ export function ExplainTab(view: ViewProps): VNode {
   const { state, controller } = view;
   const { tab, run, explain, whyPresses } = state;
   const { answer, failure, given, givenBy } = explain;
-  const explainsRun = tab === 'explain' && !hidesRun(state) && !explain.inLog;
+  const explainsRun = run !== null && !hidesRun(state) && !explain.inLog;
+  const why = explainsRun && tab === 'explain' ? whyRun(run) : '';
+  const isDrawnAbove = explainsRun && tab === 'explain' && hasServerInRun(state);
   const { summary, versionFrom, notes = [], chains = [], alternatives = [] } = answer ?? {};
   const estimate = useRef<HTMLDetailsElement>(null);
 
@@ -27,16 +32,30 @@ export function ExplainTab(view: ViewProps): VNode {
     if (estimate.current && givenBy === 'user') estimate.current.open = true;
   }, [given]);
   useLayoutEffect(() => {
-    if (whyPresses > 0) document.getElementById('why-run')?.setAttribute('open', '');
+    if (whyPresses > 0) document.getElementById('why-run')?.scrollIntoView({ block: 'nearest' });
   }, [whyPresses]);
+  const verdict = answer && verdictOf(answer, isDrawnAbove, view);
   return (
     <div class="explain-tab">
-      {run && explainsRun && thisRun(run)}
-      <div class="explain-verdict">
-        {fromLog(explain)}
-        {answer && verdictOf(answer, view)}
-      </div>
+      {!explainsRun && (
+        <div class="explain-verdict">
+          {fromLog(explain)}
+          {verdict}
+        </div>
+      )}
       {summary && <CheaperWays {...view} summary={summary} />}
+      {why !== '' && (
+        <div class="explain-why" id="why-run">
+          <h3>Why it costs this much</h3>
+          <p>{why}</p>
+        </div>
+      )}
+      {explainsRun && verdict && (
+        <div class="explain-verdict">
+          <h3>Your API server</h3>
+          {verdict}
+        </div>
+      )}
       {summary && <CostList {...view} summary={summary} />}
       <div>
         {notes.map((note) => (
@@ -47,7 +66,7 @@ export function ExplainTab(view: ViewProps): VNode {
       <p class="failure-sentence" role="alert" hidden={failure === null}>
         {failure?.sentence}
       </p>
-      {detailsFold(answer)}
+      {detailsFold(answer, isDrawnAbove)}
       <details class="explain-fold" ref={estimate}>
         <summary>Estimate for another size, and the API server's steps</summary>
         <EstimateView {...view} />
@@ -91,66 +110,65 @@ function fromLog({ inLog, answer }: ExplainState): VNode | null {
 
 /** The link to the setting of the Kubernetes version. */
 function versionLink({ kind }: VersionSource, { controller }: ViewProps): VNode {
-  const chooseVersion = (): void =>
-    controller.send('openSetting', { id: 'etcdList.kubernetesVersion' });
   return (
     <>
       {' '}
-      <button type="button" class="link" onClick={chooseVersion}>
+      <button type="button" class="link" onClick={() => chooseVersion(controller)}>
         {kind === 'assumed' ? 'Choose your Kubernetes version' : 'Choose another version'}
       </button>
     </>
   );
 }
 
-/** The first part: what our run read. Why? opens its fold. */
-function thisRun(run: Run): VNode | null {
-  const part = runPart(run);
-  if (part === undefined) return null;
-
-  const why = whyRun(run);
-  return (
-    <div class="explain-run">
-      <h2>{part.title}</h2>
-      <p hidden={part.text === ''}>{part.text}</p>
-      <details class="explain-fold" id="why-run" hidden={why === ''}>
-        <summary>Why it costs this much</summary>
-        <p>{why}</p>
-      </details>
-    </div>
-  );
+/** Whether the run's plan has the lane that this tab would draw. Figures that the user typed are for another cluster. */
+function hasServerInRun({ run, explain }: PanelState): boolean {
+  const lane = run && planOfRun(run).yours?.lane;
+  if (!lane || explain.givenBy === 'user') return false;
+  return lane.is !== 'unknown' || lane.why === 'pending';
 }
 
-/** The start of the second part: what the user's API server does. */
-function verdictOf({ summary, versionFrom }: ExplainedList, view: ViewProps): VNode {
-  const { heading, answer, versionCases, contradiction } = summary;
+/** What the user's API server does, and where its version comes from. */
+function verdictOf(answer: ExplainedList, isDrawnAbove: boolean, view: ViewProps): VNode {
+  const { summary, versionFrom } = answer;
+  const { plan } = summary;
 
   // A context has told us its version, so the link to another one is in the fold.
   const mayBeWrong = versionFrom !== undefined && versionFrom.kind !== 'context';
+  const isDrawn = plan !== undefined && !isDrawnAbove;
+  const note = isDrawn ? planNote(plan) : undefined;
+  const server = plan?.yours?.server || 'Its Kubernetes version is unknown';
   return (
     <>
-      <h2>{heading}</h2>
-      <p>
-        {versionCases ?? answer}
+      {isDrawn && <PlanView plan={plan} controller={view.controller} />}
+      {note && <p class="plan-note">{note.text}</p>}
+      <p class="plan-note">
+        {plan ? `${server}.` : summary.answer}
         {mayBeWrong && versionLink(versionFrom, view)}
       </p>
-      {versionCases !== undefined && <p class="quiet">{`For the rest of this tab: ${answer}`}</p>}
-      {contradiction !== undefined && <p class="explain-contradiction">{contradiction}</p>}
     </>
   );
 }
 
+/** What each range of versions does, which an arrow has no room for. Empty if the version is known. */
+function versionCases(plan: CostPlan | undefined): string {
+  const lane = plan?.yours?.lane;
+  const hasCases = lane?.is === 'eitherOr' && lane.on === 'version';
+  return plan?.yours && hasCases ? yourSentence(plan, plan.yours) : '';
+}
+
 /** What the API server's figures rest on, and when they do not hold. */
-function detailsFold(answer: ExplainedList | null): VNode {
+function detailsFold(answer: ExplainedList | null, isDrawnAbove: boolean): VNode {
   const { basis = '', costs = [], toTheEnd = [], needsCounts } = answer?.summary ?? {};
   const exceptions = answer?.verdict.exceptions ?? [];
   const hasFigures = !needsCounts && costs.length > 0 && basis !== '';
-  const isEmpty = !hasFigures && toTheEnd.length + exceptions.length === 0;
+  const cases = versionCases(answer?.summary.plan);
+  const isEmpty = !hasFigures && cases === '' && toTheEnd.length + exceptions.length === 0;
   return (
     <details class="explain-fold" hidden={isEmpty}>
       <summary>Figures, later pages and exceptions</summary>
+      {cases !== '' && <p>{cases}</p>}
       {hasFigures && <p class="quiet">{basis}</p>}
-      {hasFigures && answer && <FiguresTable {...answer.summary} />}
+      {hasFigures && answer && <FiguresTable {...answer.summary} hasOwnRow={!isDrawnAbove} />}
       <h3 hidden={toTheEnd.length === 0}>Later pages</h3>
       {toTheEnd.map((text) => (
         <p>{text}</p>

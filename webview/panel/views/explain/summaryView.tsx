@@ -1,4 +1,4 @@
-/** The four costs of a list, and the cheaper ways. */
+/** The costs of a list that its plan lacks, and the cheaper ways. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { CheaperRow, ListSummary, WayFigures } from '#protocol/messages/explain';
@@ -11,20 +11,20 @@ interface SummaryProps extends ViewProps {
   readonly summary: ListSummary;
 }
 
+const FLOW_CONTROL = 'Flow control';
 const SEATS =
   'An API server has a fixed number of seats, and a request waits while others hold them all.';
 
-export function CostList({ state, summary }: SummaryProps): VNode | null {
-  const { costs, needsCounts } = summary;
-  if (costs.length === 0) return null;
+export function CostList({ state, summary }: SummaryProps): VNode {
+  const { plan, needsCounts } = summary;
+  const costs = summary.costs.filter(({ payer }) => !plan || payer === FLOW_CONTROL);
 
   return (
     <div class="explain-payers">
-      <h3>What it costs</h3>
-      <dl class="explain-costs">
+      <dl class="explain-costs" hidden={costs.length === 0}>
         {costs.flatMap(({ payer, text }) => [
           <dt>{payer}</dt>,
-          <dd title={payer === 'Flow control' ? SEATS : undefined}>{text}</dd>,
+          <dd title={payer === FLOW_CONTROL ? SEATS : undefined}>{text}</dd>,
         ])}
       </dl>
       {needsCounts && <p class="quiet">{basisText(summary, state)}</p>}
@@ -77,13 +77,18 @@ export function CheaperWays({ state, controller, summary }: SummaryProps): VNode
   );
 }
 
-export function FiguresTable({ figures, cheaper }: ListSummary): VNode | null {
+interface FiguresProps extends ListSummary {
+  /** False while a run's plan shows the request's own figures. */
+  readonly hasOwnRow: boolean;
+}
+
+export function FiguresTable({ figures, cheaper, hasOwnRow }: FiguresProps): VNode | null {
   const others = cheaper.filter(isEstimated);
 
   // A single row would only repeat the costs above.
   if (!figures || others.length === 0) return null;
 
-  const ways = [{ title: 'As it is', ...figures }, ...others];
+  const ways = hasOwnRow ? [{ title: 'As it is', ...figures }, ...others] : others;
   const head = ['Way', 'etcd keys', 'Scanned in cache', 'Sent'];
   return (
     <CostTable label="Figures of each way" class="figures" head={head}>

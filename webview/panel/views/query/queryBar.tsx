@@ -10,12 +10,12 @@ import {
   type Filter,
 } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/queries/check';
-import { isServed } from '#protocol/costs/served';
 import type { Controller, FocusTarget } from '../../controller';
 import type { FocusStops } from './focus';
 import { canPin, isPinned } from '../../run/pinnedRun';
 import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../../query/query';
-import { isElsewhere, isRunning } from '../../run/run';
+import { isRunning } from '../../run/run';
+import { offersCounters } from '../plan/runPlanView';
 import { whyNoRun } from '../../texts';
 import { Button, Checkbox, Dropdown, TextField } from '../../toolkit';
 import { Combobox, type Suggestion } from '../controls/combobox';
@@ -298,14 +298,6 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
       />
     </div>
   );
-}
-
-/** Whether to offer the API server's counters: the user may read them, and the shown run has not asked for them. */
-function offersCounters({ run, status }: PanelState): boolean {
-  if (!run || !isServed(run.total) || run.etcdCost?.isMetricsForbidden !== false) return false;
-
-  const isAsked = run.total.counts !== undefined || run.total.whyUncounted !== undefined;
-  return !isAsked && !run.past && !isElsewhere(run, status);
 }
 
 function RunActions({ state, controller }: ViewProps): VNode {

@@ -194,8 +194,6 @@ interface FailureProps {
   readonly controller: Controller;
   readonly run: Run;
   readonly failure: Failure;
-  /** Empty when nothing was read. */
-  readonly cost: string;
 }
 
 const isExpired = ({ code }: Failure): boolean =>
@@ -226,7 +224,7 @@ function upstreamQuote(run: Run, { sentence, upstream }: Failure): VNode | null 
 
 /** Shows why a list failed, with buttons that help. A past run gets none, since Run is one press away. */
 export function FailureView(props: FailureProps): VNode {
-  const { controller, run, failure, cost } = props;
+  const { controller, run, failure } = props;
   const { status, sentence, key } = failure;
   const advice = expiryAdvice(props);
   const quote = upstreamQuote(run, failure);
@@ -244,7 +242,6 @@ export function FailureView(props: FailureProps): VNode {
             Key <code>{key}</code>
           </p>
         )}
-        {cost !== '' && <p class="quiet">Cost before the error: {cost}</p>}
         <Actions actions={run.past ? [] : actionsFor(controller, run, failure)} hasPrimary />
         {hasFold && (
           <details>

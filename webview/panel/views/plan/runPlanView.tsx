@@ -1,0 +1,100 @@
+/** The plan of the shown run, with its note. It grows while the list runs. */
+import type { VNode } from 'preact';
+import { arrivingText } from '#common/text/arrivingText';
+import { bytesText, thousands } from '#common/text/numbers';
+import { joined } from '#common/text/sentences';
+import type { CostPlan } from '#protocol/costs/costPlan';
+import { isServed } from '#protocol/costs/served';
+import { planNote } from '#protocol/wording/planSentences';
+import { otherListsText, uncountedText } from '#protocol/wording/servedText';
+import type { PanelState } from '../../panelState';
+import { arrivingIn, isElsewhere, isRunning, progressOf, type Run } from '../../run/run';
+import { useRunningSeconds } from '../../run/runningSeconds';
+import { planOfRun } from '../../run/runPlan';
+import { ProgressRing } from '../../toolkit';
+import { focusById, type ViewProps } from '../view';
+import { PlanView } from './planView';
+
+/** Whether to offer the API server's counters: the user may read them, and the shown run has not asked for them. */
+export function offersCounters({ run, status }: PanelState): boolean {
+  if (!run || !isServed(run.total) || run.etcdCost?.isMetricsForbidden !== false) return false;
+
+  const isAsked = run.total.counts !== undefined || run.total.whyUncounted !== undefined;
+  return !isAsked && !run.past && !isElsewhere(run, status);
+}
+
+export function RunPlanView({ run, ...view }: ViewProps & { readonly run: Run }): VNode {
+  const { state, controller } = view;
+  const plan = planOfRun(run);
+  const explain = (): void => {
+    controller.store.dispatch({ type: 'why' });
+
+    // The button is hidden while Explain is open.
+    focusById('tab-explain');
+  };
+
+  const progress = isRunning(run) ? <Progress run={run} /> : undefined;
+  return (
+    <>
+      <PlanView plan={plan} controller={controller} progress={progress}>
+        <button
+          type="button"
+          class={state.tab === 'explain' ? 'menu-button why unseen' : 'menu-button why'}
+          onClick={explain}
+        >
+          Why?
+        </button>
+      </PlanView>
+      {noteOf(plan, run, view)}
+    </>
+  );
+}
+
+/** Shows that the list is alive: the seconds, and the bytes that no lane has. */
+function Progress({ run }: { readonly run: Run }): VNode {
+  const seconds = useRunningSeconds(run);
+  const running = seconds > 0 ? `running for ${thousands(seconds)} s` : 'so far';
+  const received = run.served ? bytesText(progressOf(run).bytes) : '';
+  const arriving = arrivingIn(run);
+  const bytes = arriving?.expected === undefined ? received : arrivingText(arriving);
+  return (
+    <>
+      {joined([bytes, run.phase === 'stopping' ? 'stopping' : running])}
+      <ProgressRing />
+    </>
+  );
+}
+
+function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNode | null {
+  const note = planNote(plan);
+  const text = `${note?.text ?? ''} ${unmeasuredText(run)}`.trim();
+  if (text === '') return null;
+
+  const measure = (): void => {
+    void controller.runWithCounters();
+
+    // The button goes away with its run.
+    focusById(`tab-${state.tab}`);
+  };
+
+  return (
+    <p class="plan-note">
+      {text}{' '}
+      {note?.offersCounters && offersCounters(state) && (
+        <button type="button" class="link" onClick={measure}>
+          Run with server counters
+        </button>
+      )}
+    </p>
+  );
+}
+
+/** Says why the lane is not measured, although the user has asked for the server's counters. */
+function unmeasuredText(run: Run): string {
+  const { total } = run;
+  if (isRunning(run) || !isServed(total)) return '';
+
+  const otherLists = total.counts?.otherLists ?? 0;
+  if (otherLists === 0) return uncountedText(total);
+  return `Not measured: the server's counters include ${otherListsText(otherLists)}.`;
+}
