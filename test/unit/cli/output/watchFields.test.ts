@@ -79,7 +79,12 @@ async function startContext(
 }
 
 /** Watches until the object `last` is printed. */
-async function watch(source: string, flags: string[], { stdout = true, stderr = true } = {}) {
+async function watch(
+  source: string,
+  flags: string[],
+  { stdout = true, stderr = true } = {},
+  list = ['configmaps', '-n', 'loop'],
+) {
   const { context, rows, notes, stop } = keptContext({
     clock: systemClock,
     readFile,
@@ -89,7 +94,7 @@ async function watch(source: string, flags: string[], { stdout = true, stderr = 
     rows: { ...context.rows, isTTY: stdout },
     notes: { ...context.notes, isTTY: stderr },
   };
-  const argv = ['get', 'configmaps', '-n', 'loop', '-w', source, ...flags];
+  const argv = ['get', ...list, '-w', source, ...flags];
   const ended = runApp(argv, { ...context, ...outputs }, '0');
   await expect.poll(() => rows.join('') + notes.join('\n'), PATIENT).toMatch(/last\b|error:/);
   stop.abort(new StoppedError('interrupt'));
@@ -118,6 +123,22 @@ it.each([
   ['a JSON receipt', ['--receipt=json'], {}, []],
 ])('decides about the lines for %s', async (_, flags, terminals, expected) => {
   expect((await watch(await startContext(), flags, terminals)).lines).toEqual(expected);
+});
+
+it('prints no line for a value that is no object', async () => {
+  const put = (key: string, value: string): unknown => etcd.store.put(utf8(key), utf8(value));
+  const etcd = await startDemoEtcd({
+    onCall: (method) => {
+      if (method.includes('Watch')) for (const key of ['/app/a', '/app/last']) put(key, 'two');
+      return undefined;
+    },
+  });
+  onTestFinished(() => etcd.stop());
+  put('/app/a', 'one');
+
+  const { rows, lines } = await watch(`--endpoints=${etcd.endpoint}`, [], {}, ['/app/']);
+  expect(rows.match(/app\/a/g)).toHaveLength(2);
+  expect(lines).toEqual([]);
 });
 
 it('prints a kept object whole if it is gone after a gap, and names nobody for the gap', async () => {
