@@ -9,33 +9,101 @@ import { alignTable } from '#common/text/table';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { requireOrSkip } from '#test/requireOrSkip';
 import { controlPlaneReleases, findControlPlane, findKubernetes } from '../cluster/programs.mjs';
-import { askEditor, askExplain, askGet, askRun, UNKNOWN, type Answer } from './frontEnds';
-import { LINES, startYard, type Server, type Work, type Yard } from './yard';
+import {
+  askEditor,
+  askExplain,
+  askGet,
+  askRun,
+  UNKNOWN,
+  type Answer,
+  type Shown,
+  type SourceName,
+} from './frontEnds';
+import { LINES, SKIFFS, startYard, type Server, type Work, type Yard } from './yard';
 
 const HINT = 'see node test/programs/get.mjs';
 const hasPrograms = findKubernetes() && controlPlaneReleases.every(findControlPlane);
 const isMissing = requireOrSkip('Kubernetes 1.31 or 1.34', hasPrograms, HINT);
 
-const NO_CACHE = '--watch-cache-sizes=pods#0';
-const SERVERS: Readonly<Record<string, Server>> = {
-  '1.31, with an etcd for Events': { release: '1.31.4', hasEventsEtcd: true },
-  '1.34': { release: '1.34.3' },
-  '1.34, without a cache for Pods': { release: '1.34.3', flags: [NO_CACHE] },
-};
-
 const FRONT_ENDS = { run: askRun, get: askGet, explain: askExplain, editor: askEditor };
-const CASES = [
-  ...(['run', 'get', 'explain', 'editor'] as const).flatMap((frontEnd) =>
-    (['etcd', 'snapshot', 'context'] as const).map((source) => [frontEnd, source] as const),
-  ),
-  ['run', 'counters'] as const,
+
+type Case = readonly [frontEnd: keyof typeof FRONT_ENDS, source: SourceName];
+
+const on = (source: SourceName): Case[] =>
+  (['run', 'get', 'explain', 'editor'] as const).map((frontEnd) => [frontEnd, source]);
+
+const ALL_CASES: Case[] = [...on('etcd'), ...on('snapshot'), ...on('context'), ['run', 'counters']];
+
+/** Each source and each front end, but not every pair. */
+const SOME_CASES: Case[] = [
+  ['run', 'etcd'],
+  ['get', 'etcd'],
+  ['run', 'snapshot'],
+  ['run', 'context'],
+  ['explain', 'context'],
+  ['editor', 'context'],
 ];
+
+/** A state of a cluster. Each one follows from the one before. */
+interface State {
+  readonly title: string;
+  readonly cases: readonly Case[];
+  readonly enter?: (yard: Yard) => Promise<void>;
+  /** Our run reads a recent write, so it must give one figure and not two. */
+  readonly provesCache?: true;
+}
+
+interface Cluster extends Server {
+  readonly states: readonly State[];
+  /** Sources that cannot show why etcd serves the lists. There, an answer must say what it assumes. */
+  readonly hiddenOn?: readonly SourceName[];
+}
+
+const AS_STARTED: State = { title: 'as it started', cases: ALL_CASES };
+
+const CLUSTERS: Readonly<Record<string, Cluster>> = {
+  '1.31, with an etcd for Events': { release: '1.31.4', hasEventsEtcd: true, states: [AS_STARTED] },
+  '1.34': {
+    release: '1.34.3',
+    states: [
+      AS_STARTED,
+      { title: 'quiet after a compaction', cases: SOME_CASES, enter: (yard) => yard.compact() },
+      { title: 'after a deletion', cases: SOME_CASES, enter: (yard) => yard.deletePod() },
+      {
+        title: 'after a write',
+        cases: SOME_CASES,
+        enter: (yard) => yard.writePod(),
+        provesCache: true,
+      },
+    ],
+  },
+  '1.34, without a cache for Pods and Skiffs': {
+    release: '1.34.3',
+    flags: [`--watch-cache-sizes=pods#0,${SKIFFS}#0`],
+    hasSkiffs: true,
+    hiddenOn: ['context'],
+    states: [AS_STARTED],
+  },
+  '1.34, on etcd 3.4': {
+    release: '1.34.3',
+    etcd: '3.4',
+    hiddenOn: ['snapshot', 'context'],
+    states: [
+      {
+        ...AS_STARTED,
+        cases: [...on('etcd'), ['run', 'snapshot'], ['run', 'context'], ['run', 'counters']],
+      },
+    ],
+  },
+};
 
 const EVENTS = LINES.findIndex(({ query }) => query.resource === 'events');
 const FIGURES = ['keys', 'scanned'] as const;
 const numberOf = (shown = ''): number => Number(shown.replaceAll(/\D/g, ''));
 
-const report = [['SERVER', 'FRONT END', 'SOURCE', ...LINES.map((_, i) => `LINE ${i + 1}`)]];
+const cell = ({ keys, scanned }: Work | Shown): string => `${keys} / ${scanned}`;
+
+const report = [['SERVER', 'FRONT END', 'SOURCE', ...[1, 2, 3, 4, 5, 6].map((n) => `LINE ${n}`)]];
 const rankings: string[] = [];
 
 afterAll(() => {
@@ -51,80 +119,106 @@ function leadersOf(figures: readonly number[]): number[] {
   return figures.flatMap((figure, index) => (figure === most ? index + 1 : []));
 }
 
-function expectEqualOrMarked({ figures }: Answer, counted: readonly Work[]): void {
+/** Whether a figure as it is shown is true: it is the count, its range has it, or it is close for an estimate. */
+function holds(shown: string, counted: number): boolean {
+  if (shown === UNKNOWN) return true;
+  if (shown.includes(' or ')) return shown.split(' or ').some((each) => holds(each, counted));
+
+  const [low = 0, high = low] = shown.split(' to ').map(numberOf);
+  if (shown.startsWith('~')) return low <= 2 * counted && counted <= 2 * low;
+  return low <= counted && counted <= high;
+}
+
+/** Names each figure that the counters contradict. */
+function wrongFigures({ figures }: Answer, counted: readonly Work[]): string[] {
+  return counted.flatMap((work, index) =>
+    FIGURES.flatMap((name) => {
+      const shown = figures[index]?.[name] ?? 'nothing';
+      return holds(shown, work[name])
+        ? []
+        : `line ${index + 1}: ${name} are ${work[name]}, not ${shown}`;
+    }),
+  );
+}
+
+/** The ranking must name the line that the counters name: first, or as one that could lead. */
+function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
   for (const name of FIGURES) {
-    for (const [index, shown] of figures.map((each) => each[name]).entries()) {
-      const isMarked = shown === UNKNOWN || shown.startsWith('~');
-      if (!isMarked)
-        expect.soft(numberOf(shown), `${name}, line ${index + 1}`).toBe(counted[index]?.[name]);
-    }
+    const [leader] = leadersOf(counted.map((work) => work[name]));
+    const ranking = new RegExp(`^Most ${name}.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
+    const named = ranking.matchAll(/(?:: line|could lines?) (\d)/g);
+    const mayLead = Array.from(named, ([, line]) => Number(line));
+    if (leader === undefined) expect.soft(ranking).toMatch(/^$|none for certain/);
+    else expect.soft(mayLead, text).toContain(leader);
   }
 }
 
-/** The figures and the text must both name the line that the counters name. */
-function expectSameLeaders(
-  answer: Answer,
-  counted: readonly Work[],
-  hasLeaderLines: boolean,
-): void {
-  for (const name of FIGURES) {
-    const leaders = leadersOf(counted.map((work) => work[name]));
-    const ours = leadersOf(answer.figures.map((shown) => numberOf(shown[name])));
-    expect.soft(ours, `most ${name}`).toEqual(leaders);
+/** An answer may not be vaguer than its source makes it. */
+function expectDefinite(figures: readonly Shown[], [frontEnd, source]: Case, state: State): void {
+  const shown = figures.flatMap(({ keys, scanned }) => [keys, scanned]);
+  expect.soft(shown).not.toContain(UNKNOWN);
 
-    const named = new RegExp(`^Most ${name}.*: line (\\d)`, 'm').exec(answer.text)?.[1];
-    if (hasLeaderLines) expect.soft(named && Number(named), answer.text).toBe(leaders[0]);
-  }
+  // `explain` has only a sample.
+  if (frontEnd === 'explain') return;
+
+  // A run on etcd shows where each page ended, and the counters need no estimate.
+  if (source !== 'context') expect.soft(shown.join('; ')).not.toMatch(/~| to /);
+  if (state.provesCache) expect.soft(shown.join('; ')).not.toContain(' or ');
 }
 
-describe.skipIf(isMissing || etcdMissing('3.6')).each(Object.entries(SERVERS))(
-  'Kubernetes %s',
-  (title, server) => {
-    const stops: (() => unknown)[] = [];
-    let yard: Yard;
+describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
+  const isSkipped = isMissing || etcdMissing(cluster.etcd ?? '3.6');
+  const stops: (() => unknown)[] = [];
+  let yard: Yard;
 
+  beforeAll(async () => {
+    if (!isSkipped) yard = await startYard(cluster, stops);
+  });
+
+  afterAll(async () => {
+    for (const stop of stops.reverse()) await stop();
+  });
+
+  describe.skipIf(isSkipped).each(cluster.states)('$title', (state) => {
     beforeAll(async () => {
-      yard = await startYard(server, stops);
-      const cells = yard.counted.map(({ keys, scanned }) => `${keys} / ${scanned}`);
-      report.push([title, 'kubectl', 'its counters', ...cells]);
+      await state.enter?.(yard);
+      await yard.settle();
+      report.push([
+        `${title}, ${state.title}`,
+        'kubectl',
+        'its counters',
+        ...yard.counted.map(cell),
+      ]);
     });
 
-    afterAll(async () => {
-      for (const stop of stops.reverse()) await stop();
-    });
-
-    it.each(CASES)('has the cost that %s gives on %s', async (frontEnd, source) => {
+    it.each(state.cases)('has the cost that %s gives on %s', async (frontEnd, source) => {
       const answer = await FRONT_ENDS[frontEnd](yard, source);
-      const cells = answer.figures.map(({ keys, scanned }) => `${keys} / ${scanned}`);
-      report.push(['', frontEnd, source, ...cells]);
-      if (frontEnd === 'run') rankings.push('', `### ${title}, ${source}`, answer.text);
-      expectEqualOrMarked(answer, yard.counted);
-
-      const isStored = source === 'etcd' || source === 'snapshot';
-      const lacksEvents = isStored && yard.eventsUrl !== undefined;
-      if (lacksEvents) {
-        expect.soft(answer.text).toContain(yard.eventsUrl);
-        expect.soft(answer.figures[EVENTS]?.keys).toBe(UNKNOWN);
-      }
-
-      // `explain` has only a sample, and `get` on a context has most figures in its chart.
-      if (frontEnd === 'explain' || (frontEnd === 'get' && !isStored)) return;
-      // Without reading /metrics, we cannot know that a cache is off, and say what we assumed.
-      if (frontEnd === 'run' && source === 'context' && server.flags?.includes(NO_CACHE)) {
-        expect(answer.text).toContain('with default settings:');
+      const wrong = wrongFigures(answer, yard.counted);
+      const isHidden = cluster.hiddenOn?.includes(source) === true;
+      const verdict =
+        wrong.length === 0 ? '' : `${wrong.length} ${isHidden ? 'by default' : 'WRONG'}`;
+      report.push([verdict, frontEnd, source, ...answer.figures.map(cell)]);
+      if (frontEnd === 'run')
+        rankings.push('', `### ${title}, ${state.title}, ${source}`, answer.text);
+      if (isHidden && wrong.length > 0) {
+        expect(answer.text).toMatch(/by default|default settings/);
         return;
       }
-      const seen = lacksEvents ? yard.counted.with(EVENTS, { keys: 0, scanned: 0 }) : yard.counted;
-      expectSameLeaders(answer, seen, frontEnd === 'run');
 
-      // A run on etcd shows where each page ended, so even its estimates are the counters.
-      if (isStored) {
-        const ours = answer.figures.map(({ keys, scanned }) => ({
-          keys: numberOf(keys),
-          scanned: numberOf(scanned),
-        }));
-        expect(ours).toEqual(seen);
+      expect.soft(wrong, answer.text).toEqual([]);
+
+      let { figures } = answer;
+      let { counted } = yard;
+      const isStored = source === 'etcd' || source === 'snapshot';
+      if (isStored && yard.eventsUrl !== undefined) {
+        expect.soft(answer.text).toContain(yard.eventsUrl);
+        expect.soft(figures[EVENTS]?.keys).toBe(UNKNOWN);
+        figures = figures.toSpliced(EVENTS, 1);
+        counted = counted.with(EVENTS, { keys: 0, scanned: 0 });
       }
+
+      expectDefinite(figures, [frontEnd, source], state);
+      if (frontEnd === 'run') expectLeadersNamed(answer, counted);
     });
-  },
-);
+  });
+});

@@ -1,13 +1,16 @@
 /** Asks each front end what the lines cost the user's API server, and reads its figures as a user would. */
 import { expect, vi } from 'vitest';
-import type { Figure } from '#common/text/estimatedFigure';
+import type { RequestCost } from '#explain/cost/model';
+import { casesOf, isKnown, type Amount } from '#protocol/costs/costPlan';
+import { amountText } from '#protocol/wording/planFigures';
+import { planNote, planSentences } from '#protocol/wording/planSentences';
 import { cli } from '#test/processes/cli';
 import { listOnAnySource, startProcess } from '#test/processes/lspClient';
-import { LINES, type Yard } from './yard';
+import type { Yard } from './yard';
 
 export type SourceName = 'etcd' | 'snapshot' | 'context' | 'counters';
 
-/** Figures as they are shown: `830`, `~830` for an estimate, or `–` if unknown. */
+/** Figures as they are shown: `830`, `~830` for an estimate, `100 to 900`, `0 or 830`, or `–` if unknown. */
 export interface Shown {
   readonly keys: string;
   readonly scanned: string;
@@ -47,9 +50,9 @@ async function command(args: string[], yard: Yard, source: SourceName) {
 export async function askRun(yard: Yard, source: SourceName): Promise<Answer> {
   const { stderr } = await command(['run', yard.queryFile], yard, source);
   const text = stderr.slice(stderr.search(/^LINE /m));
-  const [header = '', ...rows] = text.split('\n', LINES.length + 1);
+  const [header = '', ...rows] = text.split('\n', yard.lines.length + 1);
   const figures = rows.map((row) => {
-    const cells = [...(row.match(/(?<=^ *\d+ +\S+ .*)(?:~?\d[\d,]*|–)/g) ?? [])];
+    const [, ...cells] = row.split(/ {2,}/).filter((cell) => /^ ?[~\d–]/.test(cell));
     const keys = header.includes('KEYS') ? (cells.shift() ?? '') : UNKNOWN;
     const scanned = header.includes('SCANNED') ? (cells.shift() ?? '') : UNKNOWN;
     return { keys, scanned };
@@ -57,46 +60,56 @@ export async function askRun(yard: Yard, source: SourceName): Promise<Answer> {
   return { figures, text };
 }
 
-/** The sentence below the totals. It leaves out a figure that is 0. */
+/** Joins the cases of an answer that depends on what only the server knows. */
+function either(cases: readonly Shown[]): Shown {
+  const join = (texts: readonly string[]): string =>
+    texts.length === 0 || texts.includes(UNKNOWN) ? UNKNOWN : [...new Set(texts)].join(' or ');
+  return {
+    keys: join(cases.map(({ keys }) => keys)),
+    scanned: join(cases.map(({ scanned }) => scanned)),
+  };
+}
+
+const AMOUNT = /(no|(?:about )?[\d,]+(?: to [\d,]+)?)/.source;
+
+/** Reads `reads no keys from etcd, and scans about 830 Pods in its watch cache`. */
+function figuresIn(clause: string): Shown {
+  const find = (pattern: string): string =>
+    new RegExp(pattern).exec(clause)?.[1]?.replace('no', '0').replace('about ', '~') ?? UNKNOWN;
+  const keys = find(`${AMOUNT} keys? from etcd`);
+  const isOnlyEtcd = keys !== UNKNOWN && !clause.includes(' and scan');
+  return { keys, scanned: isOnlyEtcd ? '0' : find(` and scan\\w* ${AMOUNT} `) };
+}
+
+/** The sentence on the user's server, which a pipe gets in place of the drawing. */
 export async function askGet(yard: Yard, source: SourceName): Promise<Answer> {
+  const figures = [];
   const texts = [];
-  for (const { args } of LINES) {
+  for (const { args } of yard.lines) {
     const { stderr } = await command(['get', ...args.split(' '), '-o', 'name'], yard, source);
-    texts.push(
-      /^.*(?:API server:|API server keeps|Kubernetes 1\.\d\d).*$/m.exec(stderr)?.[0] ?? '',
-    );
+    const sentence = /^Your API server.*$/m.exec(stderr)?.[0] ?? '';
+    figures.push(either(sentence.split('; ').map(figuresIn)));
+    texts.push(stderr);
   }
-  const figures = texts.map((text) => {
-    const keys = /(?:reads|takes \d+ requests? and) (~?[\d,]+) keys/.exec(text)?.[1];
-    const scanned = /scans (~?[\d,]+) /.exec(text)?.[1];
-    // On a context, all figures are worked out, and the last are for a server without a cache.
-    if (source === 'context') {
-      const mark = (figure?: string) => (figure ? figure.replace(/^~?/, '~') : UNKNOWN);
-      return { keys: mark(/reads (~?[\d,]+) keys/.exec(text)?.[1]), scanned: mark(scanned) };
-    }
-    if (keys === undefined && scanned === undefined) return { keys: UNKNOWN, scanned: UNKNOWN };
-    return { keys: keys ?? '0', scanned: scanned ?? '0' };
-  });
   return { figures, text: texts.join('\n') };
 }
 
-const shown = (figure: number | undefined, isEstimate: boolean | undefined): string =>
-  figure === undefined ? UNKNOWN : `${isEstimate ? '~' : ''}${Math.round(figure)}`;
+const shownAmounts = (keys: Amount | undefined, scanned: Amount | undefined): Shown => ({
+  keys: keys === undefined ? UNKNOWN : amountText(keys),
+  scanned: scanned === undefined ? UNKNOWN : amountText(scanned),
+});
 
 interface Explained {
   readonly answer: string;
-  readonly cost: { etcd: { keys?: Figure }; scanned?: Figure; otherwise?: object };
+  readonly cost: RequestCost;
 }
 
 export async function askExplain(yard: Yard, source: SourceName): Promise<Answer> {
   const args = ['explain', yard.queryFile, '--measure', '-o', 'json'];
   const explained = JSON.parse((await command(args, yard, source)).stdout) as Explained[];
-  const figures = explained.map(({ answer, cost }) => {
-    // The answer says so if the figures depend on a condition, or are for another server.
-    const hasCondition = cost.otherwise !== undefined || answer.includes('does not hold');
-    const show = (figure?: Figure) =>
-      shown(figure?.likely, hasCondition || figure?.low !== figure?.high);
-    return { keys: show(cost.etcd.keys), scanned: show(cost.scanned) };
+  const figures = explained.map(({ cost }) => {
+    const costs = cost.otherwise ? [cost, cost.otherwise.cost] : [cost];
+    return either(costs.map(({ etcd, scanned }) => shownAmounts(etcd.keys, scanned)));
   });
   return { figures, text: explained.map(({ answer }) => answer).join('\n') };
 }
@@ -114,15 +127,17 @@ export async function askEditor(yard: Yard, source: SourceName): Promise<Answer>
     else await client.request('etcdList/connectSnapshot', { path: yard.snapshot });
 
     const costs = [];
-    for (const { args: listId, query } of LINES) {
+    for (const { args: listId, query } of yard.lines) {
       await listOnAnySource(client, query, { listId, follow: true, confirmed: true });
       costs.push(await client.request('etcdList/etcdCost', { listId, hasChart: false }));
     }
-    const figures = costs.map(({ cluster }) => {
-      const { keys, scanned, isWorkedOut } = cluster?.cases[0]?.work ?? {};
-      return { keys: shown(keys, isWorkedOut), scanned: shown(scanned, isWorkedOut) };
+    const plans = costs.map(({ plan }) => plan!);
+    const figures = plans.map(({ yours }) => {
+      const works = casesOf(yours!.lane).map((lane) => (isKnown(lane) ? lane.work : undefined));
+      return either(works.map((work) => shownAmounts(work?.keys, work?.scanned)));
     });
-    return { figures, text: costs.map(({ summary }) => summary).join('\n') };
+    const texts = plans.flatMap((plan) => [...planSentences(plan), planNote(plan)?.text ?? '']);
+    return { figures, text: texts.join('\n') };
   } finally {
     vi.unstubAllEnvs();
     await client.stop();
