@@ -48,9 +48,9 @@ const MIN_REPAIRED_BYTES = 100_000_000;
 
 /** Whether every member is known to be small and healthy, so that nothing needs compacting, defragmenting or deleting. */
 export function needsNoRepair(cluster: Cluster): boolean {
-  const { databases, members, alarms, lacksAlarms, memberErrors = [] } = cluster;
+  const { databases, members, alarms, memberErrors = [] } = cluster;
   const isSmall = databases.every(({ sizeBytes }) => sizeBytes < MIN_REPAIRED_BYTES);
-  const isKnown = databases.length > 0 && !lacksMember(members) && lacksAlarms !== true;
+  const isKnown = databases.length > 0 && !lacksMember(members);
   const isHealthy = alarms.length + memberErrors.length === 0 && judgeRoom(cluster) !== 'tight';
   return isSmall && isKnown && isHealthy;
 }

@@ -87,6 +87,14 @@ it('says that one member was read if the list has only a proxy', async () => {
   expect(await run('usage')).toContain('Through the proxy, this command reaches only one');
 });
 
+it("doctor counts a proxy's member in the list of another endpoint", async () => {
+  const proxy = await serve(proxies, [], { memberId: 2n });
+  const { run } = await serve(advertising([], [], []));
+  expect(await run('doctor', `--endpoints=${proxy.etcd.endpoint}`)).toContain(
+    '2 of 3 members read',
+  );
+});
+
 it('leaves a learner out of the count and of the advised endpoints', async () => {
   const listed = advertising(...['a', 'b', 'c'].map((name) => [`http://${name}.invalid:2379`]));
   const { run } = await serve(() => ({

@@ -110,6 +110,16 @@ describe('a TLS failure', () => {
     },
   );
 
+  it('is not repeated after the time for connecting has passed', async () => {
+    let minutes = 0;
+    const clock = { ...systemClock, monotonic: () => 60_000 * minutes++ };
+    const tls = { rootCertificate: read(files.ca) };
+    const endpoints = [await balancing(2, 'destroy')];
+    expect(await sentence({ endpoints, tls, clock, connectTimeoutMs: 30_000 })).toContain(
+      'before secure TLS',
+    );
+  });
+
   it('takes the passphrase of the key and the name of the server from variables', async () => {
     const flags = {
       endpoints: await secure(true),

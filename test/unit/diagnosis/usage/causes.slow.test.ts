@@ -158,6 +158,13 @@ describe('the first sentence', () => {
     expect(largestObjects[0]?.key).toMatch(/board-\d50$/);
   });
 
+  it('advises nothing about the large CRDs of a small database', async () => {
+    const path = '/registry/apiextensions.k8s.io/customresourcedefinitions';
+    times(10, (i) => put(`${path}/kind${i}s.example.com`, 'x'.repeat(550_000)));
+    const { verdict, remedies } = await explain();
+    expect([verdict.cause, remedies]).toEqual(['largeObjects', []]);
+  });
+
   it('names a Helm release', async () => {
     times(60, (i) => put(`/registry/secrets/shop/sh.helm.release.v1.cart.v${i}`, 'x'.repeat(1e5)));
     expect((await explain()).first).toMatch(/^The revisions of Helm release cart in shop .* 60 /);
@@ -265,6 +272,21 @@ describe('the writer', () => {
     const { first, mostRewritten } = await explain();
     expect(first).toMatch(/ by looper, and only data.tick changes\.$/);
     expect(mostRewritten[0]?.revisions).toEqual([String(last - 1n), String(last)]);
+  });
+
+  it('is not a later one with few writes, however many other writes came after', async () => {
+    times(100, (i) => writeAs('looper', 'ops/state', 20_000, i));
+    times(20, (i) => writeAs('later', 'ops/state', 20_001, i));
+    times(1000, (i) => write(`pods/web/q${i}`, 'Pod', {}));
+    writeAs('later', 'ops/state', 20_002);
+    expect((await explain()).first).toContain(' by looper,');
+  });
+
+  it('of many histories is unknown if a hot key leaves too few examples', async () => {
+    times(6, (tick) => times(70, (i) => writeAs('looper', `ci/part-${i}`, 20_000, tick)));
+    times(70, (tick) => writeAs('hot', 'ci/state', 200_000, tick));
+    const { sentences } = (await explain()).verdict;
+    expect(sentences[1]).toMatch(/^The history of rewritten objects .* in ci\.$/);
   });
 
   it('of many histories is not that of the largest', async () => {

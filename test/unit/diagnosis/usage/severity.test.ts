@@ -119,6 +119,9 @@ it.each<[string, number, Partial<EtcdUsage>]>([
   ['with an alarm', SMALL, { alarms: [{ alarm: 'NOSPACE', memberId: 'a1' }] }],
   ['with an unread member', SMALL, { members: [unread] }],
   ['with a silent endpoint', SMALL, { silent: ['b:1'] }],
+  ['whose alarms are unknown', SMALL, { lacksAlarms: true }],
+  ['with an error', SMALL, { memberErrors: [{ endpoint: 'a', kind: 'other', error: 'disk' }] }],
+  ['behind a proxy', SMALL, { members: [{ ...unread, endpoint: 'a', isUnlisted: true }] }],
   ['of unknown size', SMALL, { databases: [] }],
 ])('still repairs a database %s', (_, sizeBytes, rest) => {
   expect(commandsOf(throughEtcd(sizeBytes, rest))).toContain('defrag');
@@ -140,6 +143,15 @@ it("says to check the live etcd before a backup's repairs", () => {
   expect(full.remedies[0]?.text).toContain('Check the live etcd first');
   expect(full.findings[0]?.nextStep).toMatch(/^Check the live etcd first\. Check that compaction/);
   expectShortCards(full.findings);
+  const corrupt = throughEtcd(SMALL, {
+    isSnapshot: true,
+    alarms: [{ alarm: 'CORRUPT', memberId: '' }],
+  });
+  expect(corrupt.findings[0]).toMatchObject({
+    nextStep: expect.stringMatching(/^Check the live/) as string,
+    figures: [],
+  });
+  expectShortCards(corrupt.findings);
   expect(JSON.stringify(throughEtcd(QUOTA))).not.toContain('live etcd');
   expect(JSON.stringify(throughEtcd(SMALL, { isSnapshot: true }))).not.toContain('live etcd');
 });

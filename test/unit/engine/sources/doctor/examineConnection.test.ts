@@ -276,7 +276,7 @@ describe('a diagnosis with TLS', () => {
       socket.end();
     });
     const closed = failure(await diagnosed(await listening(closing), { tls }));
-    expect(closed).toMatch(/^HTTP\/2: the server closed the connection\. Check that etcd is running/);
+    expect(closed).toMatch(/^HTTP\/2: the server closed the connection\. Check the port/);
   });
 
   it('reports a missing client certificate with TLS 1.2', async () => {
