@@ -17,6 +17,8 @@ import { UNREAD_COUNTS, UnreadableLog, type LogReport } from '#diagnosis/audit/l
 import { logNotes, logWarnings, type NameLog } from '#diagnosis/audit/log/logWarnings';
 import type { ReadLogs } from '#diagnosis/audit/log/readLogs';
 import { COUNTED_ROWS, hasCountedRows, listRequests } from '#diagnosis/audit/requests/listRequests';
+import { tryFlowSchemas } from '#diagnosis/audit/tryFlowSchemas';
+import type { ReadOptions } from '#diagnosis/audit/trySample';
 import type { Evidence } from '#explain/facts/evidence';
 import type { AuditPlan } from '../args/audit';
 import { auditCsv, auditDocument, auditJson } from '../audit/auditData';
@@ -281,17 +283,22 @@ function factSources(plan: AuditPlan, inputs: ClusterInputs, context: Context): 
     return inputs.facts([...evidence, { origin: inputs.sourceOrigin, stored }]);
   };
 
-  const sample: FactSources['sample'] = async (request, known) => {
-    notes.status('trying selectors on a sample …');
-    const { trySample } = await import('#diagnosis/audit/trySample');
+  const readOptions = async (): Promise<ReadOptions> => {
     const { describeError } = await import('../errors/describeError');
-    return trySample(request, await inputs.source(), known, {
+    return {
       signal,
       anonymize: plan.anonymize,
       describe: (error) => describeError(error, context).text,
       warn: (text) => warn(context, text),
-    });
+    };
   };
 
-  return { facts, sample: asksSource ? sample : undefined };
+  const sample: FactSources['sample'] = async (request, known) => {
+    notes.status('trying selectors on a sample …');
+    const { trySample } = await import('#diagnosis/audit/trySample');
+    return trySample(request, await inputs.source(), known, await readOptions());
+  };
+
+  const flowSchemas = async () => tryFlowSchemas(await inputs.source(), await readOptions());
+  return asksSource ? { facts, sample, flowSchemas } : { facts };
 }

@@ -13,6 +13,7 @@ import { copied } from './count/keep';
 import type { RequestShape, ShapedRequest } from './count/requestShape';
 import {
   PUBLIC_FIELDS,
+  PUBLIC_FLOWS,
   PUBLIC_GROUPS,
   PUBLIC_KINDS,
   PUBLIC_LABEL_KEYS,
@@ -71,6 +72,20 @@ export class Anonymizer {
 
   namespace(name: string): string {
     return this.replace('namespace', name, PUBLIC_NAMESPACES);
+  }
+
+  /** `path` is `NAMESPACE/NAME`. */
+  workload(path: string): string {
+    const [namespace = '', name = ''] = path.split('/');
+    return `${this.namespace(namespace)}/${this.replace('workload', name)}`;
+  }
+
+  flowSchema(name: string): string {
+    return this.replace('flowschema', name, PUBLIC_FLOWS);
+  }
+
+  priorityLevel(name: string): string {
+    return this.replace('level', name, PUBLIC_FLOWS);
   }
 
   file(path: string): string {

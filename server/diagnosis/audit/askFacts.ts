@@ -1,4 +1,5 @@
 /** Asks the front end about the server and its objects, as far as the log needs it. */
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 import type { KnownObjects } from '#explain/cost/model';
 import { totalsOf } from '#diagnosis/questions/groups';
 import { auditLogEvidence, type Evidence } from '#explain/facts/evidence';
@@ -23,6 +24,8 @@ export interface FactSources {
   readonly sample?:
     | ((request: ExplainRequest, facts: ServerFacts) => Promise<KnownObjects | undefined>)
     | undefined;
+  /** Lists the cluster's FlowSchemas. Undefined if that is not possible. */
+  readonly flowSchemas?: (() => Promise<readonly JsonValue[] | undefined>) | undefined;
 }
 
 export const MAX_COUNTED_NAMESPACES = 200;

@@ -134,8 +134,8 @@ function mostWrittenRemark({ mostWritten, isCounted, ...total }: AuditRow): stri
 
   // A counting query keeps only some of each object's writes.
   const atLeast = isCounted ? 'at least ' : '';
-  const writes = counted(mostWritten.writes, writeNoun({ total }));
-  return [`${atLeast}${writes} of ${mostWritten.object}`];
+  const writes = counted(mostWritten.writes, `${writeNoun({ total })} request`);
+  return [`${atLeast}${writes} for ${mostWritten.object}`];
 }
 
 function ratesRemark(entry: Entry, audit: AuditReport): string[] {

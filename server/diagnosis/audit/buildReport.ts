@@ -30,6 +30,7 @@ import {
   describeRest,
   type ProgramLayout,
 } from './describePrograms';
+import { findFlows } from './findFlows';
 import { adviceLine, adviseRead, startsOver } from './findings/advise';
 import { largestClientText } from './findings/describeDemand';
 import { etcdLogFindings } from './findings/etcdLogFindings';
@@ -91,12 +92,14 @@ export async function buildReport(
   });
   const logged = loggedTraffic(await mapInTurns(rows, withPrice, options), tally);
   const shares = sentShares(logged.traffic, facts.scraped ?? []);
+  const allTraffic = logged.traffic.map((each) => ({
+    ...each,
+    price: asSent(each.price, shares.get(each.priced.row)),
+  }));
   const input = {
     ...logged,
-    traffic: logged.traffic.map((each) => ({
-      ...each,
-      price: asSent(each.price, shares.get(each.priced.row)),
-    })),
+    traffic: allTraffic,
+    flowOf: await findFlows(allTraffic, options),
     statedLines: tally.statedLines.rows(tally.span),
   };
   const { etcdLog } = options;
@@ -127,14 +130,18 @@ export async function buildReport(
     model,
     rowOf,
     programOf,
+    kept: tally.kept,
     anonymizer: names,
     isNarrowed: tally.hasWindow,
   };
   const traffic = input.traffic.filter((each) => chosen.has(programOf(each)));
   const ofEtcd = etcdLog ? etcdLogFindings(etcdLog, names) : [];
   const causes = diagnosis.causes.length + ofEtcd.length;
-  const described = describeDiagnosis(context, caller === undefined ? undefined : chosen);
-  const findings = caller === undefined ? [...described.findings, ...ofEtcd] : described.findings;
+  const described =
+    caller === undefined
+      ? describeDiagnosis(context, undefined, ofEtcd)
+      : describeDiagnosis(context, chosen, []);
+  const { findings } = described;
   const blindSpots = [
     ...(options.logs ? findMissingInput(options.logs) : []),
     ...findBlindSpots(tally, span, missedLists(tally, facts, names)),

@@ -1,9 +1,10 @@
 /** The findings and the timeline of a report. */
-import type { AuditEpisode, AuditReport } from '#protocol/reports/audit';
+import type { AuditEpisode, AuditFinding, AuditReport } from '#protocol/reports/audit';
 import { trafficOf } from '#diagnosis/questions/causes';
 import type { RecurringEntry } from '#diagnosis/questions/diagnose';
 import type { Traffic } from '#diagnosis/questions/model';
 import type { Entry } from '#diagnosis/questions/timeline';
+import { sortBySeverity } from '#diagnosis/questions/verdict';
 import { describeEntry } from './findings/describeEntry';
 import { describeFinding } from './findings/describeFinding';
 import type { FindingContext } from './findings/findingContext';
@@ -14,13 +15,20 @@ import { traceDemand, traceFinding } from './traceFinding';
 const MAX_FINDINGS = 50;
 const MAX_EPISODES = 100;
 
+/** Puts errors before warnings. A victim stays last, since its culprit's card counts its requests. */
+const sortFindings = (all: readonly AuditFinding[]): AuditFinding[] => [
+  ...sortBySeverity(all.filter(({ causedBy }) => causedBy === undefined)),
+  ...all.filter(({ causedBy }) => causedBy !== undefined),
+];
+
 /**
  * Turns the diagnosis into a report's findings and timeline. Filters by `selected` only after the
- * diagnosis, which needs all programs to tell causes from victims.
+ * diagnosis, which needs all programs to tell causes from victims. `ofEtcd` are the findings of etcd's log.
  */
 export function describeDiagnosis(
   context: FindingContext,
   selected: ReadonlySet<RankedProgram> | undefined,
+  ofEtcd: readonly AuditFinding[],
 ): Pick<AuditReport, 'findings' | 'episodes' | 'moreEpisodes'> {
   const { diagnosis, programOf } = context;
   const isSelected = (traffic: readonly Traffic[]): boolean =>
@@ -30,11 +38,12 @@ export function describeDiagnosis(
   const causes = diagnosis.causes
     .filter((cause) => isSelected([...trafficOf(cause), ...risenIn(cause.entry)]))
     .slice(0, MAX_FINDINGS);
-  const findings = causes.map((cause) => {
+  const ofCauses = causes.map((cause): AuditFinding => {
     const finding = describeFinding(cause, context);
     const filters = filtersOfCause(cause, finding.contrast, context);
     return { ...finding, trace: { ...traceFinding(cause, finding, context), filters } };
   });
+  const findings = sortFindings([...ofCauses, ...ofEtcd]);
   const entries = diagnosis.entries.filter((entry) =>
     isSelected([
       ...entry.causes.flatMap(trafficOf),
@@ -43,12 +52,13 @@ export function describeDiagnosis(
     ]),
   );
   const episodeOf = (entry: RecurringEntry, rank: number): AuditEpisode => {
-    const own = entry.causes.map((cause) => causes.indexOf(cause)).filter((index) => index >= 0);
-    const requests = own.flatMap((index) => findings[index]?.trace.requests ?? []);
+    const own = entry.causes.flatMap((cause) => ofCauses[causes.indexOf(cause)] ?? []);
+    const requests = own.flatMap(({ trace }) => trace?.requests ?? []);
     if (entry.demand && (own.length === 0 || entry.kind === 'incident'))
       requests.push(...traceDemand(entry.demand, context));
-    const filter = filterOfEntry(entry, findings[own[0] ?? -1]?.contrast, context);
-    return { ...describeEntry(entry, context), rank, findings: own, requests, filter };
+    const filter = filterOfEntry(entry, own[0]?.contrast, context);
+    const indexes = own.map((finding) => findings.indexOf(finding));
+    return { ...describeEntry(entry, context), rank, findings: indexes, requests, filter };
   };
 
   // The timeline lists habits last, after all that has a start.

@@ -136,7 +136,7 @@ export function logCoverageText(audit: AuditReport): string {
   const { total, from, to, totals } = audit;
   if (total.requests === 0 && totals !== undefined) return 'Only totals, without counted rows';
 
-  const writes = total.writes > 0 ? [counted(total.writes, writeNoun(audit))] : [];
+  const writes = total.writes > 0 ? [counted(total.writes, `${writeNoun(audit)} request`)] : [];
   const requests = withRemarks(counted(total.requests, 'request'), [
     ...writes,
     ...failureTexts(total),

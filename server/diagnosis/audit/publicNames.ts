@@ -22,6 +22,15 @@ const CONTROLLERS = words(`
   ttl-after-finished-controller ttl-controller validatingadmissionpolicy-status-controller
   volumeattributesclass-protection-controller`);
 
+/** The FlowSchemas and priority levels of a new cluster. Upstream: `pkg/apis/flowcontrol/bootstrap`. */
+export const PUBLIC_FLOWS: ReadonlySet<string> = new Set(
+  words(`
+    catch-all endpoint-controller exempt global-default kube-controller-manager kube-scheduler
+    kube-system-service-accounts leader-election node-high probes service-accounts system
+    system-leader-election system-node-high system-nodes workload-high workload-leader-election
+    workload-low`),
+);
+
 export const PUBLIC_USERS: ReadonlySet<string> = new Set([
   ...words(`
     system:anonymous system:apiserver system:kube-controller-manager system:kube-proxy

@@ -5,7 +5,7 @@ import type { KnownObjects } from '#explain/cost/model';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 
-interface SampleOptions {
+export interface ReadOptions {
   readonly signal: AbortSignal;
   /** Leaves out the reason for a failure, which may name the cluster. */
   readonly anonymize: boolean;
@@ -18,7 +18,7 @@ export async function trySample(
   request: ExplainRequest,
   source: MeasuredSource,
   facts: ServerFacts,
-  { signal, anonymize, describe, warn }: SampleOptions,
+  { signal, anonymize, describe, warn }: ReadOptions,
 ): Promise<KnownObjects | undefined> {
   const options = { signal, notice: () => undefined };
   try {

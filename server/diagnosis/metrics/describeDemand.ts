@@ -6,7 +6,8 @@ import type { EtcdLists } from '#engine/scrape/listCounts';
 import type { ResourceLoad } from '#engine/scrape/resourceLoads';
 import { ADVICE } from '#explain/cost/commonAdvice';
 import { LEASES, type Traffic } from '#diagnosis/questions/model';
-import { countOf, meanMs } from '#diagnosis/questions/rows';
+import { realChangesText } from '#diagnosis/questions/realChangesText';
+import { countOf, isMostOf, meanMs } from '#diagnosis/questions/rows';
 import { CALM_MS, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { listWork } from './listWork';
@@ -19,7 +20,7 @@ import { cacheAdvice, cacheVerdictText, ETCD_VERDICTS, etcdVerdictText } from '.
 /** `sentence` is empty if the count of the requests says it all. */
 export type DescribedDemand = Pick<
   DescribedFinding,
-  'kind' | 'figures' | 'nextStep' | 'sentence' | 'advice'
+  'kind' | 'figures' | 'nextStep' | 'sentence' | 'advice' | 'evidence'
 >;
 
 /** Describes lists by the largest part of their work: reading etcd, scanning the cache, or sending. */
@@ -55,6 +56,14 @@ const WRITE_ADVICE: ReadonlyMap<string, readonly [string, string]> = new Map([
   ],
 ]);
 
+/** Whether these writes may have left etcd alone. Only a create has a status of its own. */
+export const mayChangeNothing = ({ kind, rows }: Traffic): boolean =>
+  kind === 'write' &&
+  !isMostOf(
+    rows.filter(({ status }) => status === 201),
+    rows,
+  );
+
 function smallRequests(traffic: Traffic): DescribedDemand {
   const { kind, resource, body = { bytes: 0, ms: 0 }, needsEtcd } = traffic;
   const isLarge = body.ms >= CALM_MS[kind === 'get' ? 'get' : 'write'];
@@ -65,7 +74,8 @@ function smallRequests(traffic: Traffic): DescribedDemand {
       ADVICE.writeChanges,
       'Look for two programs that undo each other. Each change adds a revision to etcd and wakes its watchers.',
     ];
-    return { ...card, kind: 'writes', nextStep, advice: [`${nextStep} ${more}`] };
+    const evidence = mayChangeNothing(traffic) ? [realChangesText(resource)] : [];
+    return { ...card, kind: 'writes', nextStep, advice: [`${nextStep} ${more}`], evidence };
   }
 
   const nextStep =

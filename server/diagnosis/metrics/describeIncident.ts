@@ -18,8 +18,8 @@ import { meanEtcdMs } from './countedRequests';
 import { describeReason } from './describeReasons';
 import { describeSymptom } from './describeSymptom';
 import { shapeText, tookText } from './describeTime';
+import { adviseFullLevel, findFullLevel } from './fullLevel';
 import type { Context, DescribedFinding } from './model';
-import { rejectingSchema } from './scrapedTraffic';
 
 export type IncidentCause = Exclude<Cause, { kind: 'client' }>;
 
@@ -117,15 +117,18 @@ function describeErrors(symptom: Symptom, context: Context): DescribedFinding {
     sentence: `${effect}${when}.`,
   } as const;
   const found = reasonOf(rows);
-  const schema = symptom.kind === 'throttled' ? rejectingSchema(servers) : undefined;
-  if (schema !== undefined) {
+  if (symptom.kind === 'throttled' && traffic.every((each) => each.isThrottledElsewhere)) {
+    const nextStep =
+      "Look at the Pod or the Node behind the proxy: these 429s are not flow control's.";
+    return { ...card, nextStep, advice: [nextStep], basis: 'measured' };
+  }
+
+  const level = symptom.kind === 'throttled' ? findFullLevel(servers) : undefined;
+  if (level !== undefined) {
     return {
       ...card,
       ...(found ? { basis: 'stated', reason: found.reason.id } : { basis: 'measured' }),
-      nextStep: `Make the clients of FlowSchema "${schema}" ask less often, or check its priority level.`,
-      advice: [
-        `Flow control rejected most in FlowSchema "${schema}". Make its clients back off and ask less often. More seats would end the 429s, but let that load in.`,
-      ],
+      ...adviseFullLevel(level),
     };
   }
 

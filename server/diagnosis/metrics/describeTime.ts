@@ -20,17 +20,23 @@ export const NOUNS = {
 
 /** Names requests of one kind and resource, such as `writes of Pods` or `1 write of pods/status`. */
 export function shapeText(traffic: readonly Traffic[], count = 0): string {
-  const { kind = 'other', resource = '', subresource = '', isWatchStart } = traffic[0] ?? {};
+  const { kind = 'other', resource = '', isWatchStart } = traffic[0] ?? {};
 
   // A review costs as little as a get, but is a POST.
   const shownKind = REVIEWS.test(resource) ? 'other' : kind;
   const [one, many] = NOUNS[isWatchStart ? 'watch' : shownKind];
   const noun = count === 0 ? many : counted(count, one, many);
+  const target = targetText(traffic);
+  return target === '' ? noun : `${noun} of ${target}`;
+}
+
+/** Names what requests of one resource are for, such as `Pods` or `pods/status`. */
+export function targetText(traffic: readonly Traffic[]): string {
+  const { resource = '', subresource = '' } = traffic[0] ?? {};
   const isOfPart = subresource !== '' && traffic.every((each) => each.subresource === subresource);
-  const target = isOfPart
+  return isOfPart
     ? [resource, subresource].filter((part) => part !== '').join('/')
     : kindsText(resource);
-  return target === '' ? noun : `${noun} of ${target}`;
 }
 
 /** Each sender's share of all request time, the largest first. Skips watches and streams, which stay open. */

@@ -2,7 +2,7 @@
  * The findings of scrapes. Counters have no time before them, so they cannot show what caused an
  * incident. They show that the server suffered, what it stated, and which requests took the time.
  */
-import { thousands } from '#common/text/numbers';
+import { counted, thousands } from '#common/text/numbers';
 import { upperFirst } from '#common/text/sentences';
 import { utcClock } from '#common/text/utcTime';
 import { webhookCalls } from '#engine/scrape/webhooks';
@@ -22,11 +22,16 @@ import { MUCH_TIME, REPEATS } from '#diagnosis/questions/tuning';
 import { sortBySeverity } from '#diagnosis/questions/verdict';
 import { findConflicts, storageFaults } from './countedFaults';
 import { countedReasons } from './countedReasons';
-import { describeDemand, describeWaste, type DescribedDemand } from './describeDemand';
+import {
+  describeDemand,
+  describeWaste,
+  mayChangeNothing,
+  type DescribedDemand,
+} from './describeDemand';
 import { describeIncident, type IncidentCause } from './describeIncident';
 import { describeReason, faultyServers } from './describeReasons';
 import { accountName, seenMost, seenText } from './describeSample';
-import { describeTime, shapeText, timeTaken, tookText } from './describeTime';
+import { describeTime, shapeText, targetText, timeTaken, tookText } from './describeTime';
 import type { Context, DescribedFinding, MetricsFinding, RequestRow, ServerGroup } from './model';
 import { periodText } from './period';
 import { countRequests } from './requestTable';
@@ -284,7 +289,10 @@ function describeHabit(
   const rows = rowsOf(traffic.filter(({ isWatchStart }) => !isWatchStart));
   const count = countOf(rows.filter(({ outcome }) => outcome !== 'throttled'));
   const rate = count / (period?.seconds ?? Infinity);
-  const asked = `${shapeText(traffic, count)}${rate < 1 ? '' : `, ${thousands(Math.round(rate))} a second`}`;
+  const requests = mayChangeNothing(mostAdded)
+    ? `${counted(count, 'write request')} for ${targetText(traffic)}`
+    : shapeText(traffic, count);
+  const asked = `${requests}${rate < 1 ? '' : `, ${thousands(Math.round(rate))} a second`}`;
   const users = seenMost(traffic, sample)?.users;
   const name = users && `${accountName(users.slice(0, 1))}${users.length > 1 ? ' and others' : ''}`;
   const sentences = [`${fact}${when}: ${asked}.`, described.sentence, seenText(traffic, sample)];

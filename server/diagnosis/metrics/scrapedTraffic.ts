@@ -2,12 +2,10 @@
 import { groupBy } from '#common/collections/groupBy';
 import { sum } from '#common/collections/sum';
 import { countersOf, CounterTally } from '#engine/scrape/listCounts';
-import type { ServerScrape } from '#engine/scrape/model';
 import { addedWatches } from '#engine/scrape/openWatches';
 import type { ResourceLoad } from '#engine/scrape/resourceLoads';
 import { REQUEST_TIMEOUT_MS } from '#diagnosis/audit/log/timeLimit';
 import { MS_PER } from '#explain/cost/workPrices';
-import { totalsOf } from '#diagnosis/questions/groups';
 import { isKubernetes } from '#diagnosis/questions/isKubernetes';
 import {
   LEASES,
@@ -34,6 +32,7 @@ import {
 } from '#diagnosis/questions/tuning';
 import { explainAnswers } from './countedReasons';
 import { countAll, countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
+import { findFullLevel } from './fullLevel';
 import { listWork, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
 import type { CountedReason, ServerGroup } from './model';
 
@@ -156,9 +155,25 @@ interface Setting extends ServerGroup, Pick<CountedRow, 'first' | 'last'> {
 const FOLLOWS_PODS =
   /^(?:endpoints|endpointslices\.discovery\.k8s\.io|replicasets\.apps)\/|\.(?:apps|policy)\/status$/;
 
-function isOfKubernetes({ isOwn, kind, resource, subresource }: ScrapedRequests): boolean {
-  const target = `${resource}/${subresource}`;
-  return isOwn || isKubernetes({ target }) || (kind === 'write' && FOLLOWS_PODS.test(target));
+/** One write of a Pod explains up to this many writes of ReplicaSets. More are a loop. */
+const MAX_WRITES_PER_POD_WRITE = 10;
+
+/** Finds the requests that Kubernetes' own components send. */
+function findOfKubernetes(all: readonly ScrapedRequests[]): Set<ScrapedRequests> {
+  const podWrites = countAll(
+    all.filter(({ kind, resource }) => kind === 'write' && resource === 'pods'),
+  );
+  const isOfKubernetes = (requests: ScrapedRequests): boolean => {
+    const target = `${requests.resource}/${requests.subresource}`;
+    if (requests.isOwn || isKubernetes({ target })) return true;
+
+    const isLoop =
+      requests.resource === 'replicasets.apps' &&
+      countAll([requests]) > MAX_WRITES_PER_POD_WRITE * podWrites;
+    return requests.kind === 'write' && FOLLOWS_PODS.test(target) && !isLoop;
+  };
+
+  return new Set(all.filter(isOfKubernetes));
 }
 
 function toTraffic(
@@ -167,7 +182,8 @@ function toTraffic(
   setting: Setting,
 ): Traffic[] {
   const loads = new Map(setting.loads.map((load) => [load.resource, load]));
-  const hasFlowRejections = rejectingSchema(setting.servers) !== undefined;
+  const hasFlowRejections = findFullLevel(setting.servers) !== undefined;
+  const ofKubernetes = findOfKubernetes(all);
   const answers = all.flatMap((requests) =>
     toRows(requests, setting).map((row) => ({ requests, row })),
   );
@@ -182,18 +198,22 @@ function toTraffic(
       : hasFlowRejections;
   const senders = groupBy(
     all,
-    (each) => `${each.kind} ${each.resource} ${isOfKubernetes(each)} ${isDenial(each)}`,
+    (each) => `${each.kind} ${each.resource} ${ofKubernetes.has(each)} ${isDenial(each)}`,
   );
   return [...senders.values()].flatMap((own) => {
     const load = loads.get(own[0]?.resource ?? '');
     const sender: Sender = {
-      isKubernetes: own.some(isOfKubernetes),
+      isKubernetes: own.some((each) => ofKubernetes.has(each)),
       copies: copiesOf(own, load, setting),
     };
     return own.flatMap((requests): Traffic[] => {
       const { kind, resource, subresource, needsEtcd, bodyBytes: bytes, opened } = requests;
+      const isThrottledElsewhere = subresource === 'proxy';
       const rows = (answersOf.get(requests) ?? [])
-        .map(({ row }) => ({ ...row, stated: explained.get(row) }))
+        .map(({ row }) => ({
+          ...row,
+          stated: isThrottledElsewhere && row.status === 429 ? undefined : explained.get(row),
+        }))
         .filter((row) => kind !== 'watch' || row.outcome !== 'throttled' || isRealRejection(row));
 
       // A stall holds every request, so that much of a read's time says nothing about its size.
@@ -209,6 +229,7 @@ function toTraffic(
         rows,
         waits: { queue, sending: 0, etcd: requests.etcdMs, webhook: requests.webhookMs },
         opened,
+        isThrottledElsewhere,
         body: { bytes, ms: bytes * (kind === 'get' ? MS_PER.byte : MS_PER.writtenByte) },
         repeats: repeatsOf(requests, load),
         isStartUp: false,
@@ -229,14 +250,6 @@ function repeatsOf(requests: ScrapedRequests, load: ResourceLoad | undefined): n
 
   const created = requests.kind === 'write' ? (requests.byStatus.get(201) ?? 0) : 0;
   return countAll([requests]) / Math.max(1, load?.stored ?? 0, created);
-}
-
-/** The FlowSchema with the most rejections. */
-export function rejectingSchema(servers: readonly ServerScrape[]): string | undefined {
-  const rejections = countersOf(servers).filter(
-    ({ role, value }) => role === 'flowRejections' && value > 0,
-  );
-  return totalsOf(rejections.map(({ index, value }) => [index, value]))[0]?.[0];
 }
 
 /** How many healthy programs may send these requests: one on each Node, or for each Lease or open watch. */

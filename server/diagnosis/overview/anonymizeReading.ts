@@ -8,6 +8,7 @@ import type { ServerReading } from '#engine/scrape/serverReading';
 import type { EtcdReading } from '#protocol/reports/overview';
 import { Anonymizer } from '#diagnosis/audit/anonymize';
 import {
+  PUBLIC_FLOWS,
   PUBLIC_GROUPS,
   PUBLIC_SUBRESOURCES,
   PUBLIC_USERS,
@@ -24,6 +25,7 @@ const KEPT_FIELDS: ReadonlySet<string> = new Set(
 );
 
 const PUBLIC_WORDS: ReadonlySet<string> = new Set([
+  ...PUBLIC_FLOWS,
   ...PUBLIC_GROUPS,
   ...PUBLIC_SUBRESOURCES,
   ...BUILT_IN.flatMap(({ resource, prefix }) => [resource, ...prefix.split('/')]),
@@ -33,7 +35,6 @@ const PUBLIC_WORDS: ReadonlySet<string> = new Set([
     authentication.k8s.io authorization.k8s.io tokenreviews subjectaccessreviews selfsubjectreviews
     localsubjectaccessreviews selfsubjectaccessreviews selfsubjectrulesreviews
     etcd etcd-readiness informer-sync kms-providers ping shutdown NOSPACE CORRUPT webhook
-    catch-all global-default service-accounts system-nodes
     LimitRanger NamespaceLifecycle PodSecurity ResourceQuota ValidatingAdmissionPolicy
     MutatingAdmissionWebhook ValidatingAdmissionWebhook`),
 ]);

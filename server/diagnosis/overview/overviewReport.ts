@@ -6,7 +6,7 @@ import type { ServerReading, Watching } from '#engine/scrape/serverReading';
 import type { EtcdReading, Overview, OverviewPart } from '#protocol/reports/overview';
 import type { Status } from '#protocol/reports/report';
 import { NOT_COUNTED, type UsageReport } from '#protocol/reports/usage';
-import { SEVERITY_RANKS } from '#diagnosis/questions/verdict';
+import { SEVERITY_RANKS, sortBySeverity } from '#diagnosis/questions/verdict';
 import { newerServerText } from '#explain/facts/newerServer';
 import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import { periodText } from '#diagnosis/metrics/period';
@@ -41,7 +41,7 @@ function usagePart(
     question: 'usage',
     status,
     verdict: [sentences.join(' ')],
-    findings: report.findings.slice(0, MAX_FINDINGS),
+    findings: sortBySeverity(report.findings).slice(0, MAX_FINDINGS),
     bars: resourceBars(report),
     tables: report.tables.slice(0, 1).map((table) => ({
       ...table,

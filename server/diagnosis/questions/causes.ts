@@ -1,11 +1,13 @@
 /** What a finding can be about. */
 import { sum } from '#common/collections/sum';
 import type { Episode } from './episodes';
+import type { Link } from './links';
 import type { Location } from './locate';
 import type { Traffic } from './model';
 import { downtime, type Restart } from './restart';
 import type { SenderDemand } from './senderDemand';
 import type { StatedCause } from './statedCauses';
+import type { Suspect } from './suspects';
 import type { Symptom } from './symptoms';
 
 /** A sender whose load is needless or does harm. It may also be a Kubernetes component. */
@@ -14,6 +16,8 @@ export interface ClientCause {
   readonly demand: SenderDemand;
   /** The symptoms that this client explains. */
   readonly symptoms: readonly Symptom[];
+  /** How well the input shows that it did the harm. Undefined if it did none. */
+  readonly link?: Link;
 }
 
 /** A symptom that no client explains, and the part of the server that it points to. */
@@ -26,7 +30,7 @@ export interface Victim {
   readonly kind: 'victim';
   readonly symptom: Symptom;
   /** The client whose load explains the symptom, if one does. It has a finding of its own. */
-  readonly culprit?: SenderDemand | undefined;
+  readonly culprit?: Suspect | undefined;
 }
 
 export type Cause = StatedCause | ClientCause | ServerCause | Restart | Victim;

@@ -16,7 +16,7 @@ import type { Episode } from './episodes';
 import { LEASES, type CountedRow, type Period, type Traffic } from './model';
 import { datesOf, rowsWithin, timeBefore, widened } from './periods';
 import { countOf, isHalfOrMore, wasServed } from './rows';
-import { AFFECTED, REACTION_MS, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
+import { AFFECTED, FEW_REQUESTS, REACTION_MS, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
 
 /** Writing one of these resources makes controllers, the scheduler or kubelets write too. */
 const CONTROLLED: ReadonlySet<string> = new Set([
@@ -35,6 +35,9 @@ const CONTROLLED: ReadonlySet<string> = new Set([
   'statefulsets.apps',
 ]);
 
+/** Those of `CONTROLLED` whose edits rarely make new Pods. */
+const WITHOUT_PODS: ReadonlySet<string> = new Set(['namespaces', 'nodes', 'services']);
+
 /** Writes count as the trigger of controllers' work above this score of `chooseTrigger` (0 to 1). */
 const MIN_TRIGGER_FIT = 0.1;
 /** Up to this multiple of their earlier rate, the controllers only do their routine. */
@@ -48,6 +51,9 @@ const LARGE_WRITES_FACTOR = 3;
 
 export const triggersControllers = ({ kind, resource }: Traffic): boolean =>
   kind === 'write' && CONTROLLED.has(resource);
+
+const createsPods = ({ traffic: { resource, subresource, traits } }: RateChange): boolean =>
+  resource === 'pods' && subresource === '' && traits?.verb === 'create';
 
 /** Work of Kubernetes' own components in an episode, other than their heartbeats. */
 export interface ControllerWork extends RateChange {
@@ -81,7 +87,11 @@ export class Controllers {
     const mayTrigger = (writer: Traffic): boolean =>
       this.writesAtStart(writer, episode) ||
       (firstWriter !== undefined && this.jumpsAfter(writer, changes, episode));
-    const writers = loop ? [] : this.clientWrites.filter(mayTrigger);
+    const hasNewPods = changes.some(createsPods);
+    const isRuledOut = (writer: Traffic): boolean => hasNewPods && this.isMereEdit(writer, episode);
+    const writers = loop
+      ? []
+      : this.clientWrites.filter((each) => mayTrigger(each) && !isRuledOut(each));
     const credited = changes.map((change) => {
       const trigger = this.chooseTrigger(change, writers, episode);
       if (trigger !== undefined) {
@@ -114,6 +124,15 @@ export class Controllers {
       .map((each) => (each.before === undefined ? { ...each, extraShare: beyondNodes } : each))
       .filter(({ extraShare }) => extraShare > 0)
       .filter(({ before, rate }) => before === undefined || rate > MAX_ROUTINE_RISE * before);
+  }
+
+  /** Whether these writes are one edit of an object without a Pod template, such as a new label on a Node. */
+  private isMereEdit({ resource, traits, rows }: Traffic, episode: Episode): boolean {
+    const isEdit = traits?.verb === 'patch' || traits?.verb === 'update';
+    if (!isEdit || !WITHOUT_PODS.has(resource)) return false;
+
+    const writes = rowsWithin(rows, widened(episode, REACTION_MS, 0), this.input).filter(wasServed);
+    return countOf(writes) < FEW_REQUESTS;
   }
 
   private writesAtStart({ rows }: Traffic, { since, isFromStart }: Episode): boolean {
@@ -203,8 +222,16 @@ function findFirstWriter(changes: readonly RateChange[]): Traffic | undefined {
 
 /** The share of the controllers' requests that is in the writer's namespaces. */
 function namespaceOverlap({ namespaces }: Traffic, writer: Traffic): number {
-  // Nodes and Namespaces are cluster-scoped, so their changes can cause work in any namespace.
-  if (writer.namespaces.has('') || writer.resource === 'namespaces') return 1;
+  // The change of a Node can cause work in any namespace.
+  if (writer.namespaces.has('')) return 1;
+
+  // That of a Namespace also causes work outside all namespaces, but none in another one.
+  if (writer.resource === 'namespaces') {
+    const elsewhere = [...namespaces].filter(
+      ([name]) => name !== '' && !writer.namespaces.has(name),
+    );
+    return 1 - sum(elsewhere.map(([, count]) => count)) / Math.max(1, sum(namespaces.values()));
+  }
 
   const [fewer, more] = [namespaces, writer.namespaces].sort((a, b) => a.size - b.size);
   const both = [...(fewer?.keys() ?? [])].filter((name) => more?.has(name));

@@ -233,7 +233,11 @@ function findRivals(all: readonly Traffic[]): Map<Traffic, Sender> {
       repeats >= REPEATS.object,
   );
   const busiestRivals = new Map<Traffic, Sender>();
-  for (const group of groupsOf(writers, (each) => `${each.resource} ${each.mostWritten ?? ''}`)) {
+
+  // A write of the status cannot undo one of the object. One of `scale` can.
+  const targetOf = ({ resource, subresource, mostWritten = '' }: Traffic): string =>
+    `${resource} ${mostWritten} ${subresource === 'status'}`;
+  for (const group of groupsOf(writers, targetOf)) {
     const [busiest, ...rivals] = group.sort((a, b) => b.repeats - a.repeats);
     for (const rival of rivals) busiestRivals.set(rival, busiest.sender);
   }

@@ -13,13 +13,14 @@ import { findConfigurationWrites, isOfFlowControl, type PricedInput } from './ch
 import { EpisodeIndex } from './episodeIndex';
 import { spanning, type Episode } from './episodes';
 import { groupsOf } from './groups';
+import { linkByTime, ownCount, usesEtcd } from './links';
 import { checkGuess, isGuess, locate, type Location } from './locate';
 import type { CountedInput } from './model';
 import { lengthOf, overlaps, widened } from './periods';
 import { downtime, type Restart } from './restart';
-import type { SenderDemand } from './senderDemand';
+import { hasRisen, type SenderDemand } from './senderDemand';
 import { reasonOf, statedCause, withSlowness, type StatedCause } from './statedCauses';
-import { findSuspects, hasRisen, risesIn } from './suspects';
+import { findSuspects, risesIn, type Suspect } from './suspects';
 import { findSymptoms, joinSymptoms, type Symptom } from './symptoms';
 import { PAUSE_MS, REACTION_MS } from './tuning';
 
@@ -120,9 +121,10 @@ function absorbs({ episode, symptoms }: Part, shorter: Episode): boolean {
   return beginsWithIt && Math.abs(shorter.until - episode.until) <= PAUSE_MS;
 }
 
-const accuse = (demand: SenderDemand, ...symptoms: Symptom[]): ClientCause => ({
+const accuse = ({ demand, link }: Suspect, ...symptoms: Symptom[]): ClientCause => ({
   kind: 'client',
   demand,
+  link,
   symptoms,
 });
 
@@ -140,9 +142,9 @@ function statedPart(
   const clients =
     mayBeLoad && symptom !== undefined
       ? findSuspects(symptom, demands.near(episode), input)
-          .filter(({ isNeedless }) => isNeedless)
-          .filter(({ sender }) => symptom.affected.some((each) => each.traffic.sender !== sender))
-          .map((demand) => accuse(demand, symptom))
+          .filter(({ demand }) => fault !== 'etcd' || usesEtcd(demand))
+          .filter(({ demand }) => demand.isNeedless && ownCount(demand, symptom) < symptom.count)
+          .map((suspect) => accuse(suspect, symptom))
       : [];
 
   // These faults hit only some requests, so they stay apart from other trouble at the same time.
@@ -160,10 +162,13 @@ function restartPart(
   const { since } = downtime(restart);
   const before = widened({ since, until: since }, REACTION_MS, 0);
 
-  // Needless load that rose and lasted until the server went down probably brought it down.
+  // Needless load that rose and kept the server busy until it went down probably brought it down.
   const clients = risesIn(before, demands.near(before), input)
     .filter(({ demand }) => demand.isNeedless && demand.episode.since < since)
-    .map(({ demand }) => accuse(demand));
+    .flatMap(({ demand }) => {
+      const link = linkByTime(demand);
+      return link === undefined ? [] : [accuse({ demand, link })];
+    });
   const episode = episodeOfCause(restart);
   return { topic: SERVER, episode, symptoms: [], causes: [...clients.slice(0, 1), restart] };
 }
@@ -180,8 +185,9 @@ function symptomPart(
 
   // A 429 comes from flow control, so there is no faulty part to locate.
   const location = kind === 'throttled' ? undefined : locate(symptom, input);
-  const suspects = findSuspects(symptom, demands.near(episode), input).filter((suspect) =>
-    mayExplain(suspect, symptom, location),
+  const waitsForEtcd = location?.kind === 'etcd' && location.clue === 'measured';
+  const suspects = findSuspects(symptom, demands.near(episode), input, waitsForEtcd).filter(
+    ({ demand }) => mayExplain(demand, symptom, location),
   );
   const [client] = suspects;
   if (client !== undefined) {
@@ -216,15 +222,20 @@ function mayExplain(
 }
 
 /** Whether the throttling began just after somebody changed flow control. */
-const followsFlowControlChange = ({ kind, episode }: Symptom, input: CountedInput): boolean =>
-  kind === 'throttled' && findConfigurationWrites(episode.since, input).some(isOfFlowControl);
+const followsFlowControlChange = (
+  { kind, episode, affected }: Symptom,
+  input: CountedInput,
+): boolean =>
+  kind === 'throttled' &&
+  !affected[0].traffic.isThrottledElsewhere &&
+  findConfigurationWrites(episode.since, input).some(isOfFlowControl);
 
 /** The other senders that suffer from a client's load. The client's own failures are in its finding. */
-function victimsOf(symptom: Symptom, culprit: SenderDemand, input: PricedInput): Victim[] {
+function victimsOf(symptom: Symptom, culprit: Suspect, input: PricedInput): Victim[] {
   const rows = new Set(symptom.rows);
   const others = symptom.affected
     .map(({ traffic }) => traffic)
-    .filter(({ sender }) => sender !== culprit.sender);
+    .filter(({ sender }) => sender !== culprit.demand.sender);
   return groupsOf(others, ({ sender }) => sender)
     .flatMap((traffic) => findSymptoms(symptom.kind, traffic, (_, row) => rows.has(row), input))
     .map((each) => ({ kind: 'victim', symptom: each, culprit }));
@@ -242,7 +253,11 @@ function refusalPart(symptom: Symptom, demands: EpisodeIndex<SenderDemand>): Par
     topic: isShared ? `${reason?.id ?? ''} ${name}` : symptom,
     episode,
     symptoms: [symptom],
-    causes: [retrier === undefined ? { kind: 'victim', symptom } : accuse(retrier, symptom)],
+    causes: [
+      retrier === undefined
+        ? { kind: 'victim', symptom }
+        : accuse({ demand: retrier, link: 'measured' }, symptom),
+    ],
   };
 }
 
@@ -306,8 +321,13 @@ function joinCauses(causes: readonly Cause[], input: PricedInput): Cause[] {
   };
 
   return groupsOf(causes, keyOf).map(([cause, ...same]) => {
-    if (cause.kind === 'client')
-      return accuse(cause.demand, ...[cause, ...same].flatMap(symptomsOf));
+    if (cause.kind === 'client') {
+      // One card names all of the harm, so it is only as sure as the weakest link.
+      const isGuessed = [cause, ...same].some((each) => 'link' in each && each.link === 'guessed');
+      const link = isGuessed ? 'guessed' : 'measured';
+      return accuse({ demand: cause.demand, link }, ...[cause, ...same].flatMap(symptomsOf));
+    }
+
     if (cause.kind !== 'victim') return cause;
     return { ...cause, symptom: joinSymptoms([cause.symptom, ...same.flatMap(symptomsOf)], input) };
   });

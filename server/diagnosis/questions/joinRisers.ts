@@ -6,8 +6,7 @@ import { groupsOf } from './groups';
 import type { Sender, Traffic } from './model';
 import { lengthOf } from './periods';
 import { isHalfOrMore, isMost } from './rows';
-import type { SenderDemand } from './senderDemand';
-import { hasRisen } from './suspects';
+import { hasRisen, type SenderDemand } from './senderDemand';
 import type { Entry } from './timeline';
 import { TIME_SLACK_MS, WINDOW_MS } from './tuning';
 

@@ -90,6 +90,24 @@ export interface ListCost {
   readonly isWide: boolean;
 }
 
+/** A field of a FlowSchema's resource rule. */
+export type RuleField = 'verbs' | 'apiGroups' | 'resources' | 'namespaces' | 'clusterScope';
+
+/** A FlowSchema that names the sender's account, and why the server did not choose it. */
+export interface FlowMismatch {
+  readonly schema: string;
+  readonly why: RuleField | 'level' | 'precedence';
+}
+
+/** Where flow control puts some requests. */
+export interface Flow {
+  readonly schema: string;
+  readonly level: string;
+  /** If this is worked out from today's FlowSchemas: the last write that could change the result. */
+  readonly writtenAt?: number;
+  readonly missed?: FlowMismatch | undefined;
+}
+
 /** All counted rows of one sender and request shape. */
 export interface Traffic {
   readonly sender: Sender;
@@ -121,6 +139,8 @@ export interface Traffic {
   readonly mostWritten?: string | undefined;
   /** Counts of the messages of 5xx and 429 answers that the table of reasons lacks. */
   readonly messages?: ReadonlyMap<string, number> | undefined;
+  /** Their 429s are not flow control's. They come from behind it, such as from a proxied Pod. */
+  readonly isThrottledElsewhere?: boolean;
   /** From a log: the `timeout=` that the client sets. */
   readonly timeoutMs?: number | undefined;
   /** From a log: watches whose resourceVersion has expired. The log has 200 for them, and `rows` have 410. */
@@ -153,6 +173,8 @@ export interface CountedInput extends InputSpan {
   readonly statedLines?: readonly CountedRow[];
   /** One row per request, without health checks, if the input kept them. It may cover only part of `period`. */
   readonly singleRequests?: (period: Period) => ComparedPeriod | undefined;
+  /** The FlowSchema and the priority level of some traffic, if they are known. */
+  readonly flowOf?: ((traffic: Traffic) => Flow | undefined) | undefined;
   /** The number of Nodes in the cluster; 0 if that is unknown. */
   readonly nodes: number;
   /** When API servers started, as far as the input shows it. */

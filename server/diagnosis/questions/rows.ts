@@ -19,6 +19,10 @@ export function blamesServer({ stated }: Pick<CountedRow, 'stated'>): boolean {
   return fault !== undefined && fault !== 'client' && fault !== 'flowControl';
 }
 
+/** Whether the requests got 429, and state no other reason than flow control. */
+export const isFlowControlRejection = ({ outcome, stated }: CountedRow): boolean =>
+  outcome === 'throttled' && (stated === undefined || stated.reason.fault === 'flowControl');
+
 export function countOf(rows: readonly Pick<CountedRow, 'count'>[]): number {
   let total = 0;
   for (const { count } of rows) total += count;

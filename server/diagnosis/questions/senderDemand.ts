@@ -33,6 +33,9 @@ export interface SenderDemand extends Judgement {
   readonly extraTime: number;
 }
 
+export const hasRisen = ({ comparedTraffic: [top], episode }: SenderDemand): boolean =>
+  top.hasRisen && !episode.isFromStart;
+
 /** `controllerWork` without the API server's own requests, such as those for admission. */
 export const workOfControllers = ({ controllerWork }: SenderDemand): RateChange[] =>
   controllerWork.filter(({ traffic }) => !traffic.traits?.program?.startsWith('kube-apiserver'));

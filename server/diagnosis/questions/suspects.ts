@@ -1,11 +1,11 @@
 /** Part of step 4 of a diagnosis: whose requests explain a symptom? */
-import { sum } from '#common/collections/sum';
-import { compareRate, secondsOf, type PricedInput } from './changes';
+import { secondsOf, type PricedInput } from './changes';
 import type { Episode } from './episodes';
+import { linkToSlowness, linkToThrottling, ownCount, type Link } from './links';
 import type { CountedRow, InputSpan, Period } from './model';
 import { lengthOf, overlaps, rowsWithin, widened } from './periods';
 import { countOf, isHalfOrMore, isMost, meanMs } from './rows';
-import type { SenderDemand } from './senderDemand';
+import { hasRisen, type SenderDemand } from './senderDemand';
 import type { Symptom } from './symptoms';
 import {
   AFFECTED,
@@ -24,8 +24,11 @@ export interface Rise {
   readonly timeShare: number;
 }
 
-export const hasRisen = ({ comparedTraffic: [top], episode }: SenderDemand): boolean =>
-  top.hasRisen && !episode.isFromStart;
+/** A sender that explains a symptom. */
+export interface Suspect {
+  readonly demand: SenderDemand;
+  readonly link: Link;
+}
 
 /** The senders' rises in load that fit the period's timing, sorted by their share of the measured request time. */
 export function risesIn(
@@ -56,30 +59,66 @@ function extraTimeUntilEnd({ episode, extraTime }: SenderDemand, { until }: Peri
   return extraTime * Math.min(1, secondsOf({ since: episode.since, until }) / secondsOf(episode));
 }
 
-/** The senders that explain a symptom, the main cause first. */
+/** The senders that explain a symptom, the main cause first. `waitsForEtcd`: its time went to etcd. */
 export function findSuspects(
   symptom: Symptom,
   demands: readonly SenderDemand[],
   input: PricedInput,
-): SenderDemand[] {
+  waitsForEtcd = false,
+): Suspect[] {
   const hasTimeouts = symptom.rows.some(({ outcome }) => outcome === 'lost');
 
   // Load causes timeouts (`lost`). An error that comes at once has another cause.
   if (symptom.kind === 'failing' && !hasTimeouts) return [];
 
-  const simultaneous = demands
+  const linked = demands
     .filter((each) => overlaps(each.episode, symptom.episode) && coversMost(each, symptom, input))
-    .filter((each) => symptom.kind !== 'throttled' || mayThrottle(each, symptom, input));
+    .flatMap((demand): Suspect[] => {
+      const link =
+        symptom.kind === 'throttled'
+          ? linkToThrottling(demand, symptom, input)
+          : linkToSlowness(demand, symptom, waitsForEtcd);
+      return link === undefined ? [] : [{ demand, link }];
+    });
 
   // Without a calm time before the symptom, no rise can show. Only then may a steady load explain it.
-  if (symptom.episode.isFromStart || input.calmBefore(symptom.episode) === undefined) {
-    return simultaneous
-      .filter((each) => each.isNeedless || (each.isLarge && isThrottled(each, symptom)))
-      .sort((a, b) => b.extraTime - a.extraTime)
-      .slice(0, 1);
-  }
+  const lacksCalm = symptom.episode.isFromStart || input.calmBefore(symptom.episode) === undefined;
+  if (lacksCalm) return chooseSteady(linked, symptom, input);
 
-  const suspects = risesIn(symptom.episode, simultaneous, input)
+  const risen = chooseRisen(
+    linked.map(({ demand }) => demand),
+    symptom,
+    input,
+  );
+  return risen.flatMap((each) => linked.filter(({ demand }) => demand === each));
+}
+
+/** Chooses the sender that takes the most time, if its load is wasteful. */
+function chooseSteady(linked: readonly Suspect[], symptom: Symptom, input: PricedInput): Suspect[] {
+  const isWasteful = (demand: SenderDemand): boolean =>
+    demand.isNeedless || (demand.isLarge && isThrottled(demand, symptom));
+
+  // A server that was never calm hides what requests cost, so their estimate may be far too low.
+  const takesMostTime = (demand: SenderDemand): boolean =>
+    demand.isRepeated &&
+    harmsOthers(demand, symptom) &&
+    isMost(demand.extraTime, input.totalOf(demand.episode, 'time'));
+  return linked
+    .filter(
+      ({ demand, link }) => isWasteful(demand) || (link === 'measured' && takesMostTime(demand)),
+    )
+    .sort((a, b) => b.demand.extraTime - a.demand.extraTime)
+    .slice(0, 1)
+    .map(({ demand, link }) => ({ demand, link: isWasteful(demand) ? link : 'guessed' }));
+}
+
+/** Chooses the senders whose rise fits the symptom, the best fit first. */
+function chooseRisen(
+  demands: readonly SenderDemand[],
+  symptom: Symptom,
+  input: PricedInput,
+): SenderDemand[] {
+  const suspects = risesIn(symptom.episode, demands, input)
     .filter(({ demand }) => demand.isRepeated && !roseTooLate(demand.episode, symptom, input))
     .filter(
       ({ demand, timeShare }) =>
@@ -103,10 +142,6 @@ function overlapShare(a: Period, b: Period): number {
   return secondsOf(both) / secondsOf(either);
 }
 
-/** How many of the suffering requests are the sender's own. */
-const ownCount = ({ sender }: SenderDemand, { affected }: Symptom): number =>
-  sum(affected.map(({ traffic, rows }) => (traffic.sender === sender ? countOf(rows) : 0)));
-
 /** Whether the sender's own requests are among the throttled ones. */
 const isThrottled = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.kind === 'throttled' && ownCount(demand, symptom) > 0;
@@ -115,19 +150,6 @@ const isThrottled = (demand: SenderDemand, symptom: Symptom): boolean =>
 const harmsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.count - ownCount(demand, symptom) >= FEW_REQUESTS &&
   (symptom.kind !== 'slow' || lengthOf(symptom.episode) >= MIN_EPISODE_MS);
-
-/** Whether a suspect's load explains 429s: its own if it is large, and others' if it is at least the rejected work. */
-function mayThrottle(suspect: SenderDemand, symptom: Symptom, input: PricedInput): boolean {
-  if (ownCount(suspect, symptom) > 0) return suspect.isLarge;
-
-  const rejected = symptom.affected.map(
-    ({ traffic, rows }) => input.costOf(traffic).secondsEach * countOf(rows),
-  );
-  const meanwhile = [...suspect.comparedTraffic, ...suspect.controllerWork].map(
-    ({ traffic }) => compareRate(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
-  );
-  return sum(meanwhile) >= sum(rejected);
-}
 
 const affectedIn = (period: Period, { affected }: Symptom, span: InputSpan): CountedRow[] =>
   affected.flatMap(({ rows }) => rowsWithin(rows, period, span));

@@ -18,6 +18,7 @@ import {
   blamesServer,
   countOf,
   hasFailed,
+  isFlowControlRejection,
   isHalfOrMore,
   meanMs,
   medianMs,
@@ -333,8 +334,7 @@ export function findUnexplained(input: CountedInput, latency: Latency): Symptom[
   const traffic = input.traffic.filter(({ kind }) => kind !== 'healthCheck');
   const isFailure = (_: Traffic, row: CountedRow): boolean =>
     hasFailed(row) && !blamesServer(row) && row.stated?.reason.fault !== 'client';
-  const isThrottled = (_: Traffic, { outcome, stated }: CountedRow): boolean =>
-    outcome === 'throttled' && (stated === undefined || stated.reason.fault === 'flowControl');
+  const isThrottled = (_: Traffic, row: CountedRow): boolean => isFlowControlRejection(row);
   return [
     ...findSymptoms('failing', traffic, isFailure, input),
     ...findSlowness(traffic, latency, input),

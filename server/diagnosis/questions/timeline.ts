@@ -9,9 +9,9 @@ import type { Incident } from './incidents';
 import type { InputSpan } from './model';
 import { lengthOf } from './periods';
 import { blamesServer, countOf, isHalfOrMore, isMostOf } from './rows';
-import type { Risers, SenderDemand } from './senderDemand';
+import { hasRisen, type Risers, type SenderDemand } from './senderDemand';
 import { intensityOf } from './findDemands';
-import { coincides, hasRisen, risesIn } from './suspects';
+import { coincides, risesIn } from './suspects';
 import type { Symptom } from './symptoms';
 import {
   CALM_BEFORE_MS,

@@ -36,6 +36,8 @@ export const RISE = 3;
 export const RISE_EVIDENCE = 8;
 /** A rise needs this share of an incident's measured time to explain it, or for a card to name it at all. */
 export const TIME_SHARE = { explains: 0.1, named: 0.05 } as const;
+/** A sender can slow others only if the server works for it during this share of the time. */
+export const BUSY_SHARE = 0.5;
 /** A title or a rate speaks of all its requests, so it must hold for more than this share of them. */
 export const NEARLY_ALL = 0.9;
 /** Fewer requests than this show no pattern. */

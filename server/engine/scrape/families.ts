@@ -74,6 +74,7 @@ export const ROLES: ReadonlyMap<string, MetricRole> = new Map<string, MetricRole
   ['apiserver_request_terminations_total', 'terminations'],
   [UNAVAILABLE_APIS, 'sample'],
   ['apiserver_flowcontrol_rejected_requests_total', 'flowRejections'],
+  ['apiserver_flowcontrol_request_execution_seconds_sum', 'flowSeconds'],
   ['apiserver_init_events_total', 'initialEvents'],
   ['apiserver_watch_events_sizes_count', 'watchEvents'],
   ['apiserver_watch_events_sizes_sum', 'watchBytes'],
@@ -200,10 +201,10 @@ const STATUS_LABELS: Partial<Record<MetricRole, string>> = {
   tokenSeconds: 'status',
 };
 
-/** The label whose value becomes a counter's `index`, unless `nameLabel` has one. */
-function indexLabel(role: MetricRole): string {
-  if (REQUEST_ROLES.has(role)) return 'subresource';
-  return role === 'flowRejections' ? 'flow_schema' : 'index';
+/** A counter's `index`, unless `nameLabel` has a label for it. */
+function indexOf(role: MetricRole, label: (name: string) => string): string {
+  if (role.startsWith('flow')) return `${label('priority_level')}/${label('flow_schema')}`;
+  return label(REQUEST_ROLES.has(role) ? 'subresource' : 'index');
 }
 
 /** For the counters of a webhook, a plugin or an API: the label that has its name. */
@@ -237,7 +238,7 @@ export function counterOf(role: MetricRole, labels: Labels, value: number): Coun
     storage: label('storage') === '' && LIST_ROLES.has(role) ? 'etcd' : label('storage'),
     operation: label(isApi ? 'verb' : 'operation'),
     streamed: label('streamed'),
-    index: label(indexLabel(role)),
+    index: indexOf(role, label),
     success: label('success'),
     fallback: label('fallback'),
     status: label(STATUS_LABELS[role] ?? (isApi ? 'code' : '')),

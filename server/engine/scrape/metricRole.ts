@@ -62,8 +62,9 @@ export type MetricRole =
   /** Reads that waited for a watch cache to reach their revision. */
   | 'cacheWaits'
   | 'cacheWaitSeconds'
-  /** Rejections by flow control, with their FlowSchema as `index`. */
+  /** Flow control's rejections, and how long the other requests ran, with `LEVEL/FLOWSCHEMA` as `index`. */
   | 'flowRejections'
+  | 'flowSeconds'
   | 'initialEvents'
   /** All events that watches sent, and their bytes. */
   | 'watchEvents'

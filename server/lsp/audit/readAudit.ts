@@ -26,6 +26,7 @@ import {
   type ListedRequest,
 } from '#diagnosis/audit/requests/listRequests';
 import { requestTable } from '#diagnosis/audit/requests/requestTable';
+import { tryFlowSchemas } from '#diagnosis/audit/tryFlowSchemas';
 import { trySample } from '#diagnosis/audit/trySample';
 import type { Evidence } from '#explain/facts/evidence';
 import { gatherFacts } from '#explain/facts/gatherFacts';
@@ -191,7 +192,11 @@ function clusterSources(
     onConnection(connection, work.signal, (signal) =>
       trySample(request, source, known, { signal, anonymize, describe, warn }),
     );
-  return { facts, sample };
+  const flowSchemas: FactSources['flowSchemas'] = () =>
+    onConnection(connection, work.signal, (signal) =>
+      tryFlowSchemas(source, { signal, anonymize, describe, warn }),
+    );
+  return { facts, sample, flowSchemas };
 }
 
 function progressReporter(clock: Clock, { progress }: Work): (read: LogProgress) => void {

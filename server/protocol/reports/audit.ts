@@ -77,6 +77,11 @@ export interface AuditFinding extends Card {
   readonly program: string;
   /** The `name` of its entry in `programs`. */
   readonly caller: string;
+  /** The workload whose Pods sent nearly all of these requests, as `NAMESPACE/NAME`. It is worked out from their names. */
+  readonly workload?: string;
+  /** Of the requests that got 429, if the server's log or the cluster's FlowSchemas show them. */
+  readonly flowSchema?: string;
+  readonly priorityLevel?: string;
   /** If this program is a victim: the program whose load it suffers from. */
   readonly causedBy?: string;
   /** The object of most of a client's load or refused requests, as `NAMESPACE/NAME` or `NAME`. */
@@ -280,7 +285,7 @@ export interface AuditReport {
   readonly total: AuditFigures;
   /** No request has a status, so writes may have failed unseen. */
   readonly lacksStatuses?: boolean;
-  /** Those of incidents, then of bursts, then of habits, each by harm. Victims come last. */
+  /** By severity. Then those of incidents, of bursts and of habits, each by harm. Victims come last. */
   readonly findings: readonly AuditFinding[];
   /** Incidents and bursts in the order of time, and then the habits. */
   readonly episodes: readonly AuditEpisode[];

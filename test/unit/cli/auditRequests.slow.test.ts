@@ -86,10 +86,10 @@ describe('audit --requests', () => {
     const { code, printed } = await run(mixed, '--requests', '--until=10:00:02.5');
     expect(code).toBe(0);
     expect(printed.split('\n')).toEqual([
-      'TIME                        TOOK  STATUS  PROGRAM  VERB  URI                               USER  ADDRESS   AUDIT ID  MESSAGE',
-      '2026-03-09T10:00:01.000Z  5.0 ms  200     crawler  get   /api/v1/namespaces/shop/pods/web  ann   10.0.0.7  fast',
-      '2026-03-09T10:00:02.000Z   80 ms  200     crawler  get   /api/v1/namespaces/shop/pods/web  ann   10.0.0.7  sluggish',
-      '2026-03-09T10:00:00.000Z       –  –       crawler  get   /api/v1/namespaces/shop/pods/web  ann   10.0.0.7  lost      no answer in the log',
+      'TIME                        TOOK  STATUS  PROGRAM  VERB  URI                               USER  ADDRESS   POD  AUDIT ID  MESSAGE',
+      '2026-03-09T10:00:01.000Z  5.0 ms  200     crawler  get   /api/v1/namespaces/shop/pods/web  ann   10.0.0.7  –    fast',
+      '2026-03-09T10:00:02.000Z   80 ms  200     crawler  get   /api/v1/namespaces/shop/pods/web  ann   10.0.0.7  –    sluggish',
+      '2026-03-09T10:00:00.000Z       –  –       crawler  get   /api/v1/namespaces/shop/pods/web  ann   10.0.0.7  –    lost      no answer in the log',
       '',
     ]);
   });

@@ -65,6 +65,10 @@ export interface Named extends Pick<Caller, 'program' | 'account'> {
 export const callerName = (named: Named): string =>
   named.account === '' ? named.program : `${named.program} (${accountName(named)})`;
 
+/** The namespace of a service account; empty for any other user. */
+export const namespaceOfAccount = (user: string): string =>
+  /^system:serviceaccount:([^:/]+):/.exec(user)?.[1] ?? '';
+
 /** Shortens a service account to `namespace/name`, or to the name of a controller. Other users keep their name. */
 function shortenAccount(account: string, program: string): string {
   const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(account) ?? [];

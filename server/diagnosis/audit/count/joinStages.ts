@@ -7,6 +7,8 @@ import { SeenIds } from './seenIds';
 export interface JoinedRequests {
   /** Called once for each request that was answered. */
   answered(request: LoggedRequest): void;
+  /** Called for each further event of a request that was answered, as from a second log. */
+  repeated(request: LoggedRequest): void;
   /** Called once for each request that has only its first stage. */
   unanswered(request: LoggedRequest): void;
   /** Called once for each watch that ended, after `answered`. */
@@ -118,6 +120,7 @@ export class StageJoiner {
   private addEnd(request: LoggedRequest, isNew: boolean): void {
     const { id, verb, stage } = request;
     if (isNew) this.joined.answered(request);
+    else this.joined.repeated(request);
     if (verb !== 'watch' || stage === 'ResponseStarted') return;
 
     if (id === '' || this.seen.add(id, WATCH_END)) this.joined.watchEnded(request);
@@ -171,6 +174,7 @@ function detached(request: LoggedRequest): LoggedRequest {
     uri: copied(request.uri),
     address: copied(request.address),
     groups: request.groups && copied(request.groups),
+    pod: request.pod && copied(request.pod),
     webhooks: request.webhooks && copied(request.webhooks),
     objectRef: undefined,
   };

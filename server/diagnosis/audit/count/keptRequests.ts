@@ -23,7 +23,9 @@ const MAX_DROPPED = 100_000;
 interface KeptRequest
   extends
     Pick<ComparedRow, 'outcome' | 'status' | 'stated' | 'waitedElsewhere'>,
-    Readonly<Record<'user' | 'groups' | 'address' | 'namespace' | 'webhooks' | 'file', string>> {
+    Readonly<
+      Record<'user' | 'groups' | 'address' | 'pod' | 'namespace' | 'webhooks' | 'file', string>
+    > {
   readonly row: TallyRow;
   /** Whole milliseconds since the stretch began. A fraction would take memory of its own. */
   readonly offset: number;
@@ -48,10 +50,10 @@ export class KeptRequests {
 
   constructor(private readonly maxBytes = MAX_BYTES) {}
 
-  /** The sender has the request's address and groups, as copies. */
+  /** The sender has the request's address, groups and Pod, as copies. */
   add(
     request: LoggedRequest,
-    sender: Pick<TallySender, 'lastAddress' | 'lastGroups'>,
+    sender: Pick<TallySender, 'lastAddress' | 'lastGroups' | 'lastPod'>,
     row: TallyRow,
     namespace: string,
     counted: CountedRow,
@@ -81,6 +83,7 @@ export class KeptRequests {
       user,
       groups,
       address,
+      pod: sender.lastPod,
       namespace: this.shared(namespace),
       webhooks,
       file,
@@ -93,6 +96,7 @@ export class KeptRequests {
       user.length +
       groups.length +
       address.length +
+      sender.lastPod.length +
       namespace.length +
       webhooks.length;
     if (row.id > this.newestRowId) {
@@ -168,6 +172,23 @@ export class KeptRequests {
     }
 
     return { since, until, rows };
+  }
+
+  /** The address and the Pod of each kept request in a period that has one of these rows and statuses. */
+  sendersOf(
+    rows: ReadonlySet<TallyRow>,
+    statuses: ReadonlySet<number>,
+    { since, until }: Period,
+  ): Pick<KeptRequest, 'address' | 'pod'>[] {
+    return [...this.stretches.values()]
+      .filter(({ start }) => start <= until && start + STRETCH_MS > since)
+      .flatMap(({ start, requests }) =>
+        requests.filter(({ row, status, offset }) => {
+          // An offset has lost its fraction.
+          const isInPeriod = start + offset + 1 > since && start + offset <= until;
+          return isInPeriod && statuses.has(status) && rows.has(row.joinedTo ?? row);
+        }),
+      );
   }
 
   private shared(namespace: string): string {

@@ -13,6 +13,10 @@ export interface Program extends Pick<Caller, 'program' | 'account'> {
   readonly users: Map<string, number>;
   readonly agents: Map<string, number>;
   readonly addresses: Map<string, number>;
+  /** The groups of its first few users, joined by `NAME_SEPARATOR`. */
+  readonly groups: Map<string, string>;
+  /** The first Pods seen, as `NAMESPACE/NAME`. Their counts mean nothing. */
+  readonly pods: Map<string, number>;
   /** Who logged in, where the users are impersonated. */
   readonly impersonators: Map<string, number>;
   /** How many copies of the program a query counted, by version and account. */
@@ -57,6 +61,10 @@ export class TallyRow {
   countedNamespaces = 0;
   /** Writes or gets by `NAMESPACE/NAME`. Only the commonest stay, so a count may be too low. */
   readonly objects = new Map<string, number>();
+  /** The first few values of `LoggedRequest.flow`. Their counts mean nothing. */
+  readonly flows = new Map<string, number>();
+  /** Requests that got 429 after they had passed flow control. */
+  throttledElsewhere = 0;
   /** Watches that ended within a minute, and the time for which they were open. */
   shortWatches = 0;
   shortWatchMs = 0;
@@ -128,6 +136,8 @@ export class TallyRow {
       this.slow[part] += other.slow[part];
     }
 
+    for (const [flow, count] of other.flows) this.flows.set(flow, count);
+    this.throttledElsewhere += other.throttledElsewhere;
     this.shortWatches += other.shortWatches;
     this.shortWatchMs += other.shortWatchMs;
     for (const [message, count] of other.messages ?? []) this.addMessage(message, count);

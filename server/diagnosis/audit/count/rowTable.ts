@@ -2,7 +2,7 @@
 import { sum } from '#common/collections/sum';
 import type { NonEmpty } from '#diagnosis/questions/groups';
 import { isKubernetes } from '#diagnosis/questions/isKubernetes';
-import { identifyCaller, type Caller } from './identifyCaller';
+import { identifyCaller, namespaceOfAccount, type Caller } from './identifyCaller';
 import { copied, dropLighter, flatKey, limited, NameCounter } from './keep';
 import { findPools } from './pools';
 import {
@@ -21,6 +21,8 @@ export const MAX_GROUPS = 20_000;
 const MAX_SENDERS = 12_000;
 const MAX_INSTANCES = 10_000;
 const MAX_AGENTS = 5;
+const MAX_PODS = 100;
+const MAX_USERS_WITH_GROUPS = 10;
 /** A program gets a row for each of this many values of a selector, and one for all others. */
 const MAX_SELECTORS = 20;
 const MAX_URI_LENGTH = 8000;
@@ -31,6 +33,8 @@ export interface TallySender extends Pick<Caller, 'user' | 'agent'> {
   readonly groupKey: string;
   lastAddress: string;
   lastGroups: string;
+  /** As `NAMESPACE/NAME`; empty if the last request named no Pod. */
+  lastPod: string;
 }
 
 /** The sum of the rows that were dropped. */
@@ -66,13 +70,27 @@ export class RowTable {
 
   sender(user: string, userAgent: string, address: string, groups?: string): TallySender {
     const sender = this.senders.get(userAgent)?.get(user) ?? this.addSender(user, userAgent);
-    if (groups !== undefined && groups !== sender.lastGroups)
+    if (groups !== undefined && groups !== sender.lastGroups) {
+      const known = sender.program.groups;
       sender.lastGroups = copied(limited(groups));
+      if (groups !== '' && known.size < MAX_USERS_WITH_GROUPS)
+        known.set(limited(user), sender.lastGroups);
+    }
+
     if (address === '' || address === sender.lastAddress) return sender;
 
     sender.lastAddress = copied(limited(address));
     this.names.add(sender.program.addresses, address, MAX_INSTANCES);
     return sender;
+  }
+
+  /** Notes the Pod of a sender's request. Its namespace is that of the service account. */
+  setPod(sender: TallySender, name: string | undefined): void {
+    if (name === undefined) sender.lastPod = '';
+    else if (!sender.lastPod.endsWith(name) || sender.lastPod.at(-name.length - 1) !== '/') {
+      sender.lastPod = flatKey(namespaceOfAccount(sender.user), name);
+      this.names.add(sender.program.pods, sender.lastPod, MAX_PODS);
+    }
   }
 
   /** Finds the row of a program and shape; undefined if there is none yet. */
@@ -151,7 +169,15 @@ export class RowTable {
     if (caller.agent !== '') this.names.add(program.agents, caller.agent, MAX_AGENTS);
     const { agent, user: callerUser } = caller;
     const groupKey = `${agent} ${callerUser}`;
-    const sender = { user: callerUser, agent, program, groupKey, lastAddress: '', lastGroups: '' };
+    const sender = {
+      user: callerUser,
+      agent,
+      program,
+      groupKey,
+      lastAddress: '',
+      lastGroups: '',
+      lastPod: '',
+    };
     const byUser = this.senders.get(userAgent) ?? new Map<string, TallySender>();
     this.senders.set(userAgent, byUser.set(user, sender));
     this.senderCount++;
@@ -167,6 +193,8 @@ export class RowTable {
       users: new Map(),
       agents: new Map(),
       addresses: new Map(),
+      groups: new Map(),
+      pods: new Map(),
       impersonators: new Map(),
       copies: new Map(),
     };
@@ -207,7 +235,7 @@ const programKey = ({ program, account }: Pick<Caller, 'program' | 'account'>): 
   `${program}\n${account}`;
 
 function poolOf(id: number, members: NonEmpty<Program>): Program {
-  const all = (name: 'users' | 'agents' | 'addresses' | 'impersonators' | 'copies') =>
+  const all = (name: 'users' | 'agents' | 'addresses' | 'pods' | 'impersonators' | 'copies') =>
     new Map(members.flatMap((member) => [...member[name]]));
   return {
     ...members[0],
@@ -216,6 +244,8 @@ function poolOf(id: number, members: NonEmpty<Program>): Program {
     users: all('users'),
     agents: new Map([...all('agents')].slice(0, MAX_AGENTS)),
     addresses: all('addresses'),
+    groups: new Map(members.flatMap(({ groups }) => [...groups]).slice(0, MAX_USERS_WITH_GROUPS)),
+    pods: all('pods'),
     impersonators: all('impersonators'),
     copies: all('copies'),
   };

@@ -9,6 +9,12 @@ const MAX_LENGTH = 63 + 253;
 /** Kubernetes generates suffixes without vowels. A StatefulSet numbers its Pods, and an Event's name ends in its time. */
 const SUFFIXES = /(?:-[bcdfghj-np-tv-xz2-9]{5,10}|-\d{1,10}){0,2}(?:\.[\da-f]{16})?$/;
 
+/** Works out a Pod's workload from its name. Both are `NAMESPACE/NAME`. */
+export const workloadOfPod = (pod: string): string => pod.replace(SUFFIXES, '');
+
+/** A CronJob names each Job after its minute since 1970. */
+export const isPodOfCronJob = (pod: string): boolean => /-\d{8}-[a-z\d]{5}$/.test(pod);
+
 /** Equal subjects are the same string, so that rows need no copies. */
 export class Subjects {
   private readonly known = new Map<string, string>();

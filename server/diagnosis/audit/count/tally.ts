@@ -35,6 +35,7 @@ const MIN_OVERDUE_MS = 2000;
 /** An error that comes later than this has cost the server something. */
 const SLOW_ERROR_MS = 1000;
 const MAX_ADDRESSES = 5;
+const MAX_FLOWS = 5;
 /** How many of the latest rows show a request's usual duration. */
 const MAX_RECENT_ROWS = 120;
 const MAX_NAMES_OF_REASON = 30;
@@ -147,6 +148,14 @@ export class RequestTally implements JoinedRequests {
     this.count(request, undefined);
   }
 
+  repeated(request: LoggedRequest): void {
+    // Only the server's own log has the flow, and the audit log may have been read first.
+    if (request.flow === undefined || !this.isInWindow(startOf(request))) return;
+
+    const row = this.findRow(request);
+    if (row !== undefined) this.table.names.add(row.flows, request.flow, MAX_FLOWS);
+  }
+
   unanswered(request: LoggedRequest): void {
     // A missing answer means nothing if the log has no ends at all, or the request stays open.
     if (!this.hasEnds || staysOpen(requestShapeOf(request).shape)) this.count(request, 'served');
@@ -204,6 +213,7 @@ export class RequestTally implements JoinedRequests {
     if (this.span.rowCount > MAX_COUNTED_ROWS) this.widen();
     const { user, agent, address, groups = '' } = request;
     const sender = this.table.sender(user, agent, address, groups);
+    this.table.setPod(sender, request.pod);
     if (request.impersonator) {
       this.table.names.add(sender.program.impersonators, request.impersonator, MAX_ADDRESSES);
     }
@@ -276,6 +286,8 @@ export class RequestTally implements JoinedRequests {
     this.kept.add(request, sender, row, shaped.namespace, added);
     row.weight += count * weightOf(shaped.shape, outcome, ms);
     if (message !== undefined) row.addMessage(message, count);
+    if (request.flow !== undefined) this.table.names.add(row.flows, request.flow, MAX_FLOWS);
+    if (request.isThrottledElsewhere && stated === undefined) row.throttledElsewhere += count;
     if (latencies !== undefined && ms !== undefined && outcome !== 'throttled') {
       row.waits.queue += latencies.queue ?? 0;
       row.waits.sending += latencies.write ?? 0;
@@ -315,7 +327,15 @@ export class RequestTally implements JoinedRequests {
     const worked = didWork(outcome) ? count : 0;
     const names = request.counted?.namespaceNames;
     if (names === undefined || names.length === 0) {
-      this.table.names.add(counts, shaped.namespace, MAX_ROW_NAMESPACES, worked);
+      // A write of a Namespace causes work in that namespace. The URI of a query's row is only an example.
+      const isOfNamespace =
+        shaped.shape.resource === 'namespaces' && shaped.shape.kind === 'write' && !request.counted;
+      this.table.names.add(
+        counts,
+        isOfNamespace ? shaped.name : shaped.namespace,
+        MAX_ROW_NAMESPACES,
+        worked,
+      );
       return;
     }
 

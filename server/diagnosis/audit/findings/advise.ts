@@ -11,9 +11,11 @@ import { isHalfOrMore, isMost } from '#diagnosis/questions/rows';
 import { FEW_REQUESTS } from '#diagnosis/questions/tuning';
 import { requestedResourceOf } from '#explain/ways/parseRequest';
 import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
+import { isPodOfCronJob } from '../count/subjects';
 import type { CostModel } from '../rank/costModel';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
+import { writeNounOf } from './words';
 import { hasInformers, countInformers, isOfInformer, isStartUp, readsAgain } from './informers';
 
 /** A caller that lists this often should watch. */
@@ -189,6 +191,9 @@ function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefine
   const isPerson = program.category === 'tool' && !program.account.startsWith('system:');
   if (!isAllPods || !hasQuery || isPerson || copies < MANY_INSTANCES) return undefined;
 
+  // Each run of a CronJob has a new address too.
+  if ([...ranked.row.program.pods.keys()].some(isPodOfCronJob)) return undefined;
+
   return advice(
     'If each node needs only its own Pods, select by the indexed field spec.nodeName.',
     readsEtcd(ranked) ? '' : savingsText(ranked, ranked.repeats / copies),
@@ -301,7 +306,7 @@ interface Writes {
 }
 
 export function adviseWrites(row: RankedRow, program: RankedProgram, writes: Writes): AuditAdvice {
-  const saves = `Saves up to ${counted(writes.count, 'write')}.`;
+  const saves = `Saves up to ${counted(writes.count, writeNounOf(row.shape))}.`;
   return advice(writesAdviceText(row, program, writes), saves);
 }
 
@@ -344,14 +349,12 @@ export function adviseThrottled(
 ): AuditAdvice {
   if (culprit !== undefined)
     return advice(`Reduce the load of ${culprit}, or separate the two with a FlowSchema.`);
-  if (category === 'kubernetes')
-    return isStorm ? FIND_WORKLOAD : advice('Give its priority level more seats.');
+  if (!isStorm)
+    return advice('Find who takes the seats of its priority level, and check that it has enough.');
 
-  return advice(
-    isStorm
-      ? 'Wait for Retry-After before it tries again, and send fewer requests at once.'
-      : 'Send fewer requests at once, or give its priority level more seats.',
-  );
+  return category === 'kubernetes'
+    ? FIND_WORKLOAD
+    : advice('Wait for Retry-After before it tries again, and send fewer requests at once.');
 }
 
 export function adviseRefused(status: number, ranked: RankedRow): AuditAdvice {

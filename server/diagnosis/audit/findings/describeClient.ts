@@ -9,6 +9,7 @@ import { symptomText } from '#diagnosis/questions/describeCause';
 import { totalsOf, type Total } from '#diagnosis/questions/groups';
 import { kindsText, listText } from '#diagnosis/questions/kindsText';
 import type { CountedRow } from '#diagnosis/questions/model';
+import { realChangesText } from '#diagnosis/questions/realChangesText';
 import {
   countOf,
   isMostOf,
@@ -57,7 +58,7 @@ import {
   type DescribedProgram,
   type UntimedFinding,
 } from './programFinding';
-import { frequencyText, targetText } from './words';
+import { frequencyText, mayChangeNothing, targetText, writeNounOf } from './words';
 
 /** The evidence names at most this many symptoms that the client causes. */
 const MAX_EFFECTS = 3;
@@ -70,7 +71,7 @@ const CHECK_REPEATS =
  * Their load and harm are added here.
  */
 export function describeClient(cause: ClientCause, context: CauseContext): UntimedFinding {
-  const { demand, symptoms } = cause;
+  const { demand, symptoms, link } = cause;
   const main = findMainRequests(demand, context);
   const { mayReadSlowly } = main.ranked;
   const mayBeBackup = hasUnknownObjects(main);
@@ -92,7 +93,9 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
   const finding: DescribedProgram = {
     ...described,
     figures: [countFigure, loadFigure, ...(harm === undefined ? moreFigures : [harm])],
-    ...((mayReadSlowly || mayBeBackup) && { basis: 'guessed' }),
+    // A stated reason is about its own refusals, and not about the harm to others.
+    ...(harm !== undefined && { basis: 'measured' }),
+    ...((mayReadSlowly || mayBeBackup || link === 'guessed') && { basis: 'guessed' }),
     ...(mayBeBackup && symptoms.length === 0 && { advice: advice(CHECK_REPEATS) }),
     behavior: `${mayReadSlowly ? 'probably ' : ''}${described.behavior} (${loadText(main)})`,
     effect: effect === undefined ? '' : `, and ${effect}`,
@@ -109,7 +112,7 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
       ...moreEffects.slice(0, MAX_EFFECTS - 1).map((text) => `At that time, ${text}.`),
     ],
   };
-  return programFinding(demand.mostAdded, finding, context);
+  return programFinding(demand.mostAdded, main.comparedTraffic, finding, context);
 }
 
 /** Whether these are gets, most of them served, for which a counted log shows neither objects nor repeats. */
@@ -337,6 +340,9 @@ function collectionVerb({ verb }: RequestShape): string {
   return verb === 'watch' ? 'reads' : 'lists';
 }
 
+const IGNORED_LIMIT =
+  'With resourceVersion=0, the watch cache ignores the limit, so each list gets all matches at once.';
+
 /** Words the finding about a program whose load comes from lists, or from watches that start with one. */
 function describeLists(main: MainRequests, context: CauseContext): DescribedProgram {
   const { demand, rows, ranked, program } = main;
@@ -360,6 +366,9 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
   const tries = ranked.shape.isContinued ? lists : lists + main.count - pageCount;
   const when = isStartUp ? 'as each of its copies starts' : howOftenText(rows, tries);
   const verb = collectionVerb(ranked.shape);
+  const { limit, resourceVersion } = ranked.shape;
+  const ignoresLimit =
+    verb === 'lists' && ranked.way === 'watchCache' && limit !== '0' && resourceVersion === '0';
   const inPages = lists < pageCount ? ` in ${counted(pageCount, 'page')}` : '';
   return {
     kind: isFromEtcd ? 'etcdLoad' : 'apiServerLoad',
@@ -369,9 +378,12 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
       crdWrite ? 'again after their CRD changes' : when,
       isWatch ? 'with a new watch' : '',
     ],
-    figures: [listsFigure(main, reads + inPages)],
+    figures: [
+      listsFigure(main, reads + inPages),
+      ...(ignoresLimit ? [`the cache ignores its limit of ${limit}`] : []),
+    ],
     behavior: `loads ${isFromEtcd ? 'etcd' : 'the API server'} with ${what}`,
-    evidence: [sizeEvidence(demand, context)],
+    evidence: [sizeEvidence(demand, context), ignoresLimit ? IGNORED_LIMIT : ''],
     advice: crdWrite
       ? adviseRelists(context.programOf(crdWrite.traffic))
       : (adviseRead({ ranked, program, model: context.model, hasFinding: true }) ?? SEND_FEWER),
@@ -418,7 +430,7 @@ function describeWrites(main: MainRequests, context: CauseContext): DescribedPro
 
   const inTurn = `in turn with ${listText(rivals)}`;
   const howOften = count === 1 ? '' : howOftenText(rows, object?.count);
-  const figures = [requestsFigure(main, 'write')];
+  const figures = [requestsFigure(main, writeNounOf(ranked.shape))];
   const clauses = [writesText(ranked, object, count)];
   if (workload) clauses.push(`mostly for ${workload}`);
   if (hasRivals) clauses.push(inTurn);
@@ -439,7 +451,14 @@ function describeWrites(main: MainRequests, context: CauseContext): DescribedPro
     ],
     figures,
     behavior: clauses.join(', '),
-    evidence: [isAmplified ? CONTROLLER_LOAD : WRITE_COST],
+    evidence: isAmplified
+      ? [CONTROLLER_LOAD]
+      : [
+          WRITE_COST,
+          mayChangeNothing(ranked.shape)
+            ? realChangesText(ranked.shape.resource, object?.name)
+            : '',
+        ],
     advice: adviseWrites(ranked, program, {
       count: isAmplified ? count + triggered : count,
       isAmplified,
@@ -455,10 +474,10 @@ function objectsTitle({ shape }: RankedRow, object: MainObject | undefined, coun
 
 function writesText({ shape }: RankedRow, object: MainObject | undefined, count: number): string {
   if (object === undefined)
-    return `sends ${counted(count, 'write')}, ${shape.verb} ${targetText(shape)}`;
+    return `sends ${counted(count, writeNounOf(shape))}, ${shape.verb} ${targetText(shape)}`;
 
-  const action =
-    shape.subresource === 'scale' ? `scales ${shape.resource}` : `writes ${targetText(shape)}`;
+  const target = shape.subresource === 'scale' ? shape.resource : targetText(shape);
+  const action = `${verbText(shape)} ${target}`;
   return `${action} ${object.name} ${counted(object.count, 'time')}`;
 }
 

@@ -6,8 +6,7 @@ import { compareRate, extraCount, workOf, type RateChange } from '#diagnosis/que
 import { groupsOf } from '#diagnosis/questions/groups';
 import type { CountedRow, Traffic } from '#diagnosis/questions/model';
 import { countOf, isMostOf, rowsOf } from '#diagnosis/questions/rows';
-import { workOfControllers, type SenderDemand } from '#diagnosis/questions/senderDemand';
-import { hasRisen } from '#diagnosis/questions/suspects';
+import { hasRisen, workOfControllers, type SenderDemand } from '#diagnosis/questions/senderDemand';
 import { FEW_REQUESTS } from '#diagnosis/questions/tuning';
 import { isDryRun } from '../count/requestShape';
 import { briefName, briefObjectsText, howOftenText, verbText } from './cardWords';

@@ -22,6 +22,7 @@ import { briefName, fitTitle } from './cardWords';
 import { describeClient } from './describeClient';
 import { describeComparison } from './describeComparison';
 import { demandText, largestClientThenText } from './describeDemand';
+import { describeFlow } from './describeFlow';
 import { withRisers } from './describeRisers';
 import { changeText, timeEvidence, timesOf } from './describeTimes';
 import { describeVictim } from './describeVictim';
@@ -60,12 +61,23 @@ export function describeFinding(cause: RecurringCause, report: FindingContext): 
   const kind = requests[0] && kindText(context.rowOf(requests[0].traffic).shape.resource);
   const objectLine = object ? `Most of the requests are for ${kind} ${object}.` : '';
   const compared = contrast && describeComparison(contrast, context);
-  const lines = [...evidence, objectLine, compared?.line ?? '', ...timeEvidence(context)];
+  const throttling = isProgramInIncident
+    ? symptomsOf(cause).find((each) => each.kind === 'throttled')
+    : undefined;
+  const flow = throttling && describeFlow(throttling, context);
+  const lines = [
+    ...evidence,
+    ...(flow?.evidence ?? []),
+    objectLine,
+    compared?.line ?? '',
+    ...timeEvidence(context),
+  ];
   const examples = cause.kind === 'client' ? requests : requests.slice(0, 1);
   return {
     ...finding,
     ...(isProgramInIncident && { severity: 'error' }),
     ...(object !== undefined && { object }),
+    ...flow?.names,
     evidence: lines.filter((line) => line !== ''),
     ...(compared && { contrast: compared.contrast }),
     ...timesOf(context),

@@ -10,6 +10,7 @@ import { commonestMessage, type Symptom } from '#diagnosis/questions/symptoms';
 import { advice, adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './advise';
 import { actionText } from './cardWords';
 import { largestClientThenText } from './describeDemand';
+import { describeFlow } from './describeFlow';
 import { changedObject, changeText, writeText } from './describeTimes';
 import type { CauseContext } from './findingContext';
 import { findOwnTimeout, ownTimeoutText } from '#diagnosis/questions/ownTimeout';
@@ -32,6 +33,9 @@ const STORM_RATE = 5;
 const CHECK_TIMEOUT =
   'Find out why these requests take that long, or raise the timeout that the client sets.';
 
+const LOOK_BEHIND =
+  'These 429s are not from flow control. Look at what answers the requests, such as a Pod or an aggregated API.';
+
 /** The programs of one finding. It names the program that suffers most, and counts the rest. */
 interface Victims {
   readonly symptom: Symptom;
@@ -46,7 +50,7 @@ export function describeVictim(
 ): UntimedFinding {
   const [{ traffic, rows }, ...otherKinds] = symptom.affected;
   const others = countSenders([symptom]) - 1;
-  const causedBy = culprit && context.programOf(culprit.mostAdded).name;
+  const causedBy = culprit && context.programOf(culprit.demand.mostAdded).name;
   const ms = lengthOf(symptom.episode);
 
   // If the report's first finding is about a victim, no other finding names the largest client.
@@ -61,11 +65,11 @@ export function describeVictim(
     isFirstFinding ? largestClientThenText(context) : '',
     ...(described.evidence ?? []),
   ];
-  const finding = { ...described, evidence, others };
+  const finding = { ...described, ...(culprit && { basis: culprit.link }), evidence, others };
   const withReason =
     symptom.kind === 'refused' ? withStatedReason(finding, rows, context) : finding;
   return {
-    ...programFinding(traffic, withReason, context),
+    ...programFinding(traffic, symptom.affected, withReason, context),
     ...(causedBy !== undefined && { causedBy }),
   };
 }
@@ -87,28 +91,44 @@ const loadClause = (culprit: string | undefined): string =>
 function describeThrottled(victims: Victims, context: CauseContext): DescribedProgram {
   const { symptom, areSeveral, culprit } = victims;
   const [{ traffic, rows }] = symptom.affected;
+  const throttled = areSeveral ? 'are throttled' : 'is throttled';
+  const figures = [`${counted(symptom.count, 'request')} got 429`];
+  const card = {
+    kind: 'throttled',
+    severity: 'error',
+    figures,
+    behavior: `${throttled} in ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
+  } as const;
+  if (traffic.isThrottledElsewhere === true)
+    return {
+      ...card,
+      titleParts: [throttled, 'behind the API server'],
+      advice: advice(LOOK_BEHIND),
+    };
+
   const program = context.programOf(traffic);
   const seconds = Math.max(1, lengthOf(symptom.episode) / 1000);
   const isStorm = symptom.count >= STORM_RATE * program.instances * seconds;
   const write =
     culprit === undefined ? context.cause.configurationWrites.find(isOfFlowControl) : undefined;
-
-  const throttled = areSeveral ? 'are throttled' : 'is throttled';
-  const figures = [`${counted(symptom.count, 'request')} got 429`];
+  const { figure, correction } = describeFlow(symptom, context);
+  if (figure !== undefined) figures.push(figure);
   if (write) figures.push(changeText(write, context));
+
+  const step =
+    correction === undefined ? adviseThrottled(program, { isStorm, culprit }) : advice(correction);
   return {
-    kind: 'throttled',
-    severity: 'error',
+    ...card,
     titleParts: [
       throttled,
       write ? `after a change of ${changedObject(write, context)}` : loadClause(culprit),
     ],
-    figures,
-    behavior: `${throttled} in ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
     effect: write ? `, around the time that ${writeText(write, context)}` : '',
     stated: reasonOf(rows),
-    evidence: ['They read nothing. The log does not show who shares its priority level.'],
-    advice: write ? UNDO_FLOW_CONTROL : adviseThrottled(program, { isStorm, culprit }),
+    // A 429 states nothing about its cause, and only the time links a change to it.
+    basis: write ? 'guessed' : 'measured',
+    evidence: ['They read nothing.'],
+    advice: write ? UNDO_FLOW_CONTROL : step,
   };
 }
 

@@ -10,14 +10,16 @@ import { totalsOf, type Total } from '#diagnosis/questions/groups';
 import type { CountedRow, Traffic } from '#diagnosis/questions/model';
 import { countOf, wasServed } from '#diagnosis/questions/rows';
 import { reasonOf } from '#diagnosis/questions/statedCauses';
-import { usualMsOf } from '#diagnosis/questions/symptoms';
+import { usualMsOf, type Affected } from '#diagnosis/questions/symptoms';
 import type { StatedReason } from '#diagnosis/reasons/model';
+import { workloadOfPod } from '../count/subjects';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import { advice, adviceLine } from './advise';
 import { fitTitle } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { whenText, type FindingTimes } from './describeTimes';
 import type { CauseContext } from './findingContext';
+import { findOrigin, type Origin } from './findOrigin';
 import { clockFor, requestText } from './words';
 
 /** A finding before `describeFinding` adds its times and audit IDs. */
@@ -61,15 +63,20 @@ export interface DescribedProgram {
   readonly stated?: StatedReason | undefined;
 }
 
+/** Builds the finding about the sender of `traffic`. `requests` are those that the finding counts. */
 export function programFinding(
   traffic: Traffic,
+  requests: readonly Affected[],
   described: DescribedProgram,
   context: CauseContext,
 ): UntimedFinding {
   const [program, row] = [context.programOf(traffic), context.rowOf(traffic)];
+  const own = requests.filter((each) => each.traffic.sender === traffic.sender);
+  const origin = findOrigin(own, context);
   const { kind, behavior, effect = '', evidence = [], stated, others = 0 } = described;
   const when = whenText(context.cause.episode, context);
-  const name = others === 0 ? program.name : `${program.name} and ${counted(others, 'other')}`;
+  const sender = senderName(program, row, origin);
+  const name = others === 0 ? sender : `${sender} and ${counted(others, 'other')}`;
   return {
     kind,
     severity: described.severity ?? 'warning',
@@ -80,15 +87,28 @@ export function programFinding(
     ...(stated && { reason: stated.reason.id }),
     program: program.program,
     caller: program.name,
+    ...(origin.workload !== undefined && { workload: origin.workload }),
     summary: `${name} ${behavior}${when}${effect}: ${lowerFirst(described.advice.change)}`,
-    evidence: [...evidence, whoText(program)],
+    evidence: [...evidence, whoText(program, origin)],
     advice: described.advice,
     uri: row.uri ?? null,
   };
 }
 
+/** Names a program by the workload of the finding's requests, if it also runs in others. */
+function senderName(
+  { name, program }: RankedProgram,
+  { row }: RankedRow,
+  { workload }: Origin,
+): string {
+  const workloads = new Set([...row.program.pods.keys()].map(workloadOfPod));
+  return workload !== undefined && workloads.size > 1 ? `${program} (in ${workload})` : name;
+}
+
 /** Names a program's accounts and addresses, such as `It calls as 3 accounts (ann, …), from 10.0.0.7.` */
-function whoText({ users, addresses, impersonators }: RankedProgram): string {
+function whoText(program: RankedProgram, origin: Origin): string {
+  const { users, impersonators } = program;
+  const addresses = origin.addresses.length > 0 ? origin.addresses : program.addresses;
   const sample = (
     [first = '', ...others]: readonly string[],
     one: string,
@@ -100,6 +120,7 @@ function whoText({ users, addresses, impersonators }: RankedProgram): string {
     parts.push(`as ${sample(impersonators, 'account')} for ${sample(users, 'user')}`);
   else if (users.length > 0) parts.push(`as ${sample(users, 'account')}`);
   if (addresses.length > 0) parts.push(`from ${sample(addresses, 'address', 'addresses')}`);
+  if (origin.workload !== undefined) parts.push(`in Pods of ${origin.workload}`);
   return parts.length === 0 ? '' : `It calls ${parts.join(', ')}.`;
 }
 

@@ -43,6 +43,13 @@ function scopeWords({ shape, namespaces, row }: Requests): string[] {
   return [`in ${counted(count, 'namespace')}${more}`];
 }
 
+/** Whether a successful write may have changed nothing. The API server then does not write to etcd. */
+export const mayChangeNothing = ({ verb }: RequestShape): boolean =>
+  verb === 'update' || verb === 'patch';
+
+export const writeNounOf = (shape: RequestShape): string =>
+  mayChangeNothing(shape) ? 'write request' : 'write';
+
 export const writtenObjectText = ({ namespace, name }: Omit<WrittenObject, 'writes'>): string =>
   namespace === '' ? name : `${namespace}/${name}`;
 

@@ -96,6 +96,12 @@ export interface LoggedRequest {
   readonly isOwn?: boolean | undefined;
   /** Who logged in, if `user` is impersonated. */
   readonly impersonator?: string | undefined;
+  /** The Pod whose service account token was used. */
+  readonly pod?: string | undefined;
+  /** From the API server's own log: the priority level and the FlowSchema, as `LEVEL/SCHEMA`. */
+  readonly flow?: string | undefined;
+  /** It got 429 after it was authorized. Flow control rejects before that. */
+  readonly isThrottledElsewhere?: boolean | undefined;
   /** The groups of `user`, and the mutating webhooks that the request passed; see `NAME_SEPARATOR`. */
   readonly groups?: string | undefined;
   readonly webhooks?: string | undefined;

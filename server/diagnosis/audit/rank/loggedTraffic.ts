@@ -17,7 +17,7 @@ import {
   type TrafficKind,
 } from '#diagnosis/questions/model';
 import { lengthOf, quantile } from '#diagnosis/questions/periods';
-import { countOf, rowsOf } from '#diagnosis/questions/rows';
+import { countOf, isFlowControlRejection, isMost, rowsOf } from '#diagnosis/questions/rows';
 import {
   AFFECTED,
   CALM_MS,
@@ -98,6 +98,7 @@ export function loggedTraffic(
         namespaces: row.namespaces,
         mostWritten: writesMostlyTarget ? target : undefined,
         messages: row.messages,
+        isThrottledElsewhere: isThrottledElsewhere(row, rows),
         timeoutMs: askedTimeoutMs(row.uri),
       };
     });
@@ -114,6 +115,15 @@ export function loggedTraffic(
     nodes: countNodes(traffic, span),
     starts: findStarts(traffic),
   };
+}
+
+/** Flow control never rejects a stream, such as a request to the proxy. */
+function isThrottledElsewhere(
+  { shape, throttledElsewhere }: TallyRow,
+  rows: readonly CountedRow[],
+): boolean {
+  if (throttledElsewhere === 0) return shape.kind === 'stream';
+  return isMost(throttledElsewhere, countOf(rows.filter(isFlowControlRejection)));
 }
 
 const needsEtcd = ({ kind, resourceVersion }: RequestShape): boolean =>

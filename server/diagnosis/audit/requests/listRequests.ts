@@ -24,6 +24,8 @@ export interface ListedRequest {
   readonly user: string;
   readonly program: string;
   readonly address: string;
+  /** The Pod whose token was used, in the namespace of `user`. */
+  readonly pod: string;
   readonly verb: string;
   readonly uri: string;
   readonly auditID: string;
@@ -168,7 +170,7 @@ function describeRequest(
   { request, shaped, at, ms, outcome }: Counted,
   names: Anonymizer | undefined,
 ): ListedRequest {
-  const { id, code, stated, statusMessage, user, agent, address, verb, uri } = request;
+  const { id, code, stated, statusMessage, user, agent, address, pod = '', verb, uri } = request;
   const { program } = identifyCaller(user, agent);
   const reason = stated && detailedTitle(stated, names?.stated(stated) ?? stated.name);
   const lost = code === undefined ? 'no answer in the log' : 'the answer was cut off';
@@ -183,6 +185,7 @@ function describeRequest(
     user: names?.user(user) ?? user,
     program: names?.program(program) ?? program,
     address: names?.address(address) ?? address,
+    pod: names?.replace('pod', pod) ?? pod,
     verb: names?.shape(shaped.shape).verb ?? verb,
     uri: names?.uri(uri, shaped) ?? uri,
     // A client may choose its own ID.

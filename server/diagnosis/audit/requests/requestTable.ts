@@ -5,15 +5,15 @@ import { alignRow, columnWidths } from '#common/text/table';
 import { duration } from '#common/text/time';
 import type { ListedRequest } from './listRequests';
 
-const HEADER = 'TIME,TOOK,STATUS,PROGRAM,VERB,URI,USER,ADDRESS,AUDIT ID,MESSAGE'.split(',');
+const HEADER = 'TIME,TOOK,STATUS,PROGRAM,VERB,URI,USER,ADDRESS,POD,AUDIT ID,MESSAGE'.split(',');
 /** A longer cell, such as a URI with a token, pushes the rest of its own line. */
 const MAX_COLUMN_WIDTH = 100;
 const LAYOUT = { gap: 2, isRight: (column: number) => column === 1 };
 
 function cellsOf(request: ListedRequest): string[] {
-  const { time, durationMs, status, program, verb, uri, user, address, auditID } = request;
+  const { time, durationMs, status, program, verb, uri, user, address, pod, auditID } = request;
   const took = durationMs === null ? null : duration(durationMs);
-  const cells = [time, took, status, program, verb, uri, user, address, auditID];
+  const cells = [time, took, status, program, verb, uri, user, address, pod, auditID];
   const texts = cells.map((cell) => String(cell ?? '') || UNKNOWN);
   return [...texts, request.message].map((text) => cellText(text));
 }

@@ -1,4 +1,5 @@
-/** Our own small reads from an API server: one object, or the names of the namespaces. */
+/** Our own small reads from an API server: one object, the names of the namespaces, or the FlowSchemas. */
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 import { listAt, textAt } from '#engine/lists/targets/jsonFields';
 import { getJson, isGet } from './apiPath';
 import { isForbidden } from './client/errors';
@@ -52,6 +53,10 @@ export async function readNamespaces(get: GetPath): Promise<string[]> {
     throw error;
   }
 }
+
+/** Needs Kubernetes 1.29 or newer. */
+export const readFlowSchemas = async (get: GetPath): Promise<readonly JsonValue[]> =>
+  listAt(await getJson(get, '/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas'), 'items');
 
 /** Reads the object `NAME` or `NAMESPACE/NAME` at a revision. It uses a list, since a get has no exact revision. */
 export async function readAtRevision(

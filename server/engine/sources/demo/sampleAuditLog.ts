@@ -1,6 +1,8 @@
 /**
  * Half an hour of the demo cluster's audit log. After 12 minutes `inventory` starts to list all
  * Pods, and `deploy-bot` is throttled beside it. `event-exporter` polls Events, which etcd serves.
+ * As in an export of all control plane logs, the API server's own lines are among the events. Only
+ * they show that the first two share a priority level.
  */
 import { Readable } from 'node:stream';
 import { newest, planCluster } from './seedPlan';
@@ -21,6 +23,8 @@ interface Client {
   readonly minutes?: readonly [from: number, to: number];
   /** Share of its requests that get 429. */
   readonly throttled?: number;
+  /** Its FlowSchema, if the sample has the server's own lines for its requests. */
+  readonly flowSchema?: string;
 }
 
 const ownAgent = (name: string): string => `${name}/v1.37.0 (linux/amd64) kubernetes/4f3c2a1`;
@@ -32,6 +36,7 @@ const DEPLOY_BOT: Client = {
   path: 'namespaces/checkout-prod/pods?labelSelector=tier%3Dfrontend&limit=500',
   everySeconds: 4,
   ms: 14,
+  flowSchema: 'service-accounts',
 };
 
 const CLIENTS: readonly Client[] = [
@@ -43,6 +48,7 @@ const CLIENTS: readonly Client[] = [
     everySeconds: 5,
     ms: 2400,
     minutes: [12, 25],
+    flowSchema: 'service-accounts',
   },
   {
     user: 'system:serviceaccount:messaging-prod:event-exporter',
@@ -127,7 +133,23 @@ function eventsOf(client: Client, address: string, random: Random): LoggedEvent[
       requestReceivedTimestamp: microTime(startMs),
       stageTimestamp: microTime(endMs),
     };
-    return { endMs, line: JSON.stringify(event) };
+    const line = JSON.stringify(event);
+    if (client.flowSchema === undefined) return { endMs, line };
+
+    const ownLine = {
+      ts: endMs,
+      msg: 'HTTP',
+      verb: client.verb.toUpperCase(),
+      URI: event.requestURI,
+      latency: `${endMs - startMs}ms`,
+      userAgent: client.agent,
+      'audit-ID': event.auditID,
+      srcIP: `${address}:40000`,
+      apf_pl: 'workload-low',
+      apf_fs: client.flowSchema,
+      resp: event.responseStatus.code,
+    };
+    return { endMs, line: `${line}\n${JSON.stringify(ownLine)}` };
   });
 }
 

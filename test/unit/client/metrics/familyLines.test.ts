@@ -15,7 +15,7 @@ describe('familyLines', () => {
     for (const [name, role] of ROLES) {
       const isOther =
         [...MEMBER_METRICS, COUNTED_KEYS].includes(name) ||
-        /^(?:start|build|gate|lastGc|selfRequests|auth.*|nanoseconds|bodyBytes|auditErrors|webhook.*)$/.test(
+        /^(?:start|build|gate|lastGc|selfRequests|auth.*|nanoseconds|flowSeconds|bodyBytes|auditErrors|webhook.*)$/.test(
           role,
         ) ||
         /_bytes$|longrunning|transformation|compression|conversion|admission|terminations|read_wait|^(?:aggregator|authentication)_/.test(

@@ -475,7 +475,7 @@ it('counts the rows that kept requests hold on to', () => {
       last: first,
     } as const;
     const row = emptyRow(i + 1, 'x'.repeat(4000));
-    kept.add(request, { lastAddress: '', lastGroups: '' }, row, '', counted);
+    kept.add(request, { lastAddress: '', lastGroups: '', lastPod: '' }, row, '', counted);
   }
   expect(kept.during({ since: START, until: START + 20_000 }, () => ({}))).toBeUndefined();
 });
@@ -494,7 +494,7 @@ it('keeps the requests of an incident, and drops calm ones, when the store is fu
       first,
       last: first,
     } as const;
-    kept.add(request, { lastAddress: '', lastGroups: '' }, emptyRow(0, ''), '/', row);
+    kept.add(request, { lastAddress: '', lastGroups: '', lastPod: '' }, emptyRow(0, ''), '/', row);
   }
   const during = (from: number, to: number) =>
     kept.during({ since: START + from * 1000, until: START + to * 1000 }, () => ({}));

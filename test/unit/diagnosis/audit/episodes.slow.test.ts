@@ -27,14 +27,14 @@ const suffering = (ms: number): Habit[] => [
 ];
 
 describe('a rise that comes with slow answers', () => {
-  it('is the cause however cheap one request is, with both rates', async () => {
+  it('is the guessed cause however cheap one request is, with both rates', async () => {
     const poller = habit('poller', `get ${SHOP}/configmaps/c#`, { copies: 9, ms: slowMs(300) });
     const { findings } = await reportOn(...suffering(300), poller, {
       ...poller,
       ...INCIDENT,
       every: 0.07,
     });
-    expect(findings).toMatchObject([{ program: 'poller', basis: 'measured', isOngoing: false }]);
+    expect(findings).toMatchObject([{ program: 'poller', basis: 'guessed', isOngoing: false }]);
     expect(secondsOf(findings[0]!)).toEqual([300, 400]);
     expect(findings[0]?.changes).toMatchObject([
       { caller: 'poller', before: 1, during: expect.closeTo(15, 0) as number },
@@ -56,7 +56,7 @@ describe('a rise that comes with slow answers', () => {
     const flapping = habit('kubelet', status, { ...INCIDENT, every: 0.1, ms: 300 });
     const { headline } = await reportOn(...suffering(300), flapping);
     expect(headline).toMatch(
-      /^kubelet sends 1,000 writes, patch pods\/status, mostly for shop\/front /,
+      /^kubelet sends 1,000 write requests, patch pods\/status, mostly for shop\/front /,
     );
   });
 

@@ -218,8 +218,18 @@ describe('since when', () => {
 });
 
 describe('cause and victim', () => {
-  const cause = { program: 'cause', request: PODS, from: 20, to: 120, every: 1, ms: 3000 };
+  const flow = 'shared/tools';
+  const cause = {
+    program: 'cause',
+    request: PODS,
+    from: 20,
+    to: 120,
+    every: 1,
+    ms: 3000,
+    more: { flow },
+  };
   const victim = { program: 'victim', request: `list ${MAPS}`, every: 0.2, to: 120 };
+  const throttled = { ...victim, request: `get ${MAPS}/a`, from: 30, more: { code: 429, flow } };
 
   it('does not blame a caller whose many small lists wait', async () => {
     const ms = (second: number): number => (second < 20 ? 4 : 2500);
@@ -252,7 +262,6 @@ describe('cause and victim', () => {
   });
 
   it('puts throttled and refused callers after the cause, and says beside whom', async () => {
-    const throttled = { ...victim, request: `get ${MAPS}/a`, from: 30, more: { code: 429 } };
     const refused = { ...victim, program: 'denied', every: 0.02, more: { code: 403 } };
     const { findings } = await reportOn([refused, throttled, cause]);
     expect(findings.map(({ program }) => program)).toEqual(['cause', 'denied', 'victim']);
@@ -260,9 +269,8 @@ describe('cause and victim', () => {
   });
 
   it('names a slow reader that holds the seats of a throttled caller', async () => {
-    const more = { latencies: { write: 29_900, queue: 0, etcd: 0, serialize: 0 } };
+    const more = { flow, latencies: { write: 29_900, queue: 0, etcd: 0, serialize: 0 } };
     const holder = { ...cause, every: 10, ms: 30_000, more };
-    const throttled = { ...victim, request: `get ${MAPS}/a`, from: 30, more: { code: 429 } };
     expect(await found([...atRest(120), holder, throttled])).toEqual([
       'apiServerLoad cause',
       'throttled victim',

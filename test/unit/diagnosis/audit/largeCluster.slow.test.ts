@@ -130,25 +130,26 @@ describe('the first finding', () => {
 
 describe('the neighbor of a throttled caller', () => {
   const get = `get ${SHOP}/pods/a`;
+  const more = { flow: 'shared/tools' };
   const victim = [
     habit('shop', get, { every: 0.2, to: 51 }),
-    habit('shop', get, { every: 0.2, from: 51.5, to: 66, more: { code: 429 } }),
+    habit('shop', get, { every: 0.2, from: 51.5, to: 66, more: { ...more, code: 429 } }),
     habit('shop', get, { every: 0.2, from: 66 }),
   ];
-  const hog = habit('hog', PODS, { from: 51, to: 66, ms: 670 });
+  const hog = habit('hog', PODS, { from: 51, to: 66, ms: 670, more });
 
   it('is the hog that came and went with the rejections, not a heavier bystander', async () => {
     const all = await findings(
       ...victim,
       hog,
-      habit('steady', PODS, { from: 30, to: 90, ms: 700 }),
+      habit('steady', PODS, { from: 30, to: 90, ms: 700, more }),
     );
     expect(all.map(({ program }) => program)).toEqual(['hog', 'steady', 'shop']);
     expect(all[2]?.summary).toContain('beside hog');
   });
 
   it('is not a program that began later in the same bucket', async () => {
-    const later = habit('later', PODS, { from: 67, to: 70, every: 0.2, ms: 4000 });
+    const later = habit('later', PODS, { from: 67, to: 70, every: 0.2, ms: 4000, more });
     const all = await findings(...atRest(400), ...victim, hog, later);
     const of = (name: string) => all.find(({ program }) => program === name);
     expect(of('shop')?.summary).toContain('beside hog, from 10:00:51 to 10:01:05');

@@ -85,7 +85,7 @@ describe('a log of an hour', () => {
       { program: 'installer', request, to: 20, every: 2 },
       { program: 'looper', request, from: HOUR - 300, to: HOUR, every: 0.1 },
     ]);
-    expect(headline).toMatch(/^looper writes/);
+    expect(headline).toMatch(/^looper updates/);
     expect(headline).not.toContain('installer');
   });
 

@@ -157,13 +157,14 @@ describe('namespaces that are deleted', () => {
 
   const firstFinding = async (deletedAt: number, statusBefore: Partial<Habit>) => {
     const ms = (second: number): number => (second < 140 || second > 200 ? 4 : 1500);
-    const status = `patch ${IN_PREVIEW}/pods/web/status`;
+    const namespace = '/api/v1/namespaces/preview';
+    const status = `patch ${namespace}/pods/web#/status`;
     const { report } = await auditHabits([
       ...atRest(END, 20, ms),
       asKubernetes('kubelet', status, { from: 95, to: 140, ms, ...statusBefore }),
       asKubernetes('kubelet', status, { ms, every: 0.25 }),
       ...['endpoints/web', 'pods/web', 'services/web'].map((path) =>
-        asKubernetes('kube-controller-manager', `update ${IN_PREVIEW}/${path}`, {
+        asKubernetes('kube-controller-manager', `update ${namespace}/${path}#`, {
           ms,
           every: 0.5,
           from: 141,
@@ -171,7 +172,7 @@ describe('namespaces that are deleted', () => {
       ),
       {
         program: 'janitor',
-        request: `delete /api/v1/namespaces/preview`,
+        request: `delete ${namespace}`,
         from: deletedAt,
         to: deletedAt + 1,
         every: 0.05,

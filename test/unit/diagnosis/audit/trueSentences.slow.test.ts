@@ -165,15 +165,16 @@ describe('slow answers that nothing explains', () => {
 });
 
 it("says on a client's card when the harm began, if that was later than its load", async () => {
+  const more = { flow: 'shared/tools' };
   const { findings, episodes } = await reportOn(
-    { program: 'hog', request: 'list /api/v1/pods', from: 300, to: 500, every: 2, ms: 2400 },
+    { program: 'hog', request: 'list /api/v1/pods', from: 300, to: 500, every: 2, ms: 2400, more },
     {
       program: 'wren',
       request: `get ${SHOP}/services/web`,
       from: 325,
       to: 500,
       every: 1,
-      more: { code: 429 },
+      more: { ...more, code: 429 },
     },
   );
   expect(findings[0]?.when).toMatch(/^10:05:00–/);
@@ -219,12 +220,12 @@ describe('a count of writes', () => {
   it('says that it leaves out those that failed', async () => {
     const table = await tableOf(updates, { ...updates, from: 1, every: 6, more: { code: 409 } });
     expect(table).toContain('"Successful writes"');
-    expect(table).toContain('30 successful writes of shop/key');
+    expect(table).toContain('30 successful write requests for shop/key');
   });
 
   it('does not claim success if the log has no statuses', async () => {
     const table = await tableOf({ ...updates, more: { slowLog: 'trace', code: undefined } });
-    expect(table).toContain('30 writes of shop/key');
+    expect(table).toContain('30 write requests for shop/key');
     expect(table).not.toMatch(/successful|at least/i);
   });
 });

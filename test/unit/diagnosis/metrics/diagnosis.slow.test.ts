@@ -432,6 +432,48 @@ describe('a reason that the counters state', () => {
   });
 });
 
+describe('the 429s of a priority level', () => {
+  const flow = (schema: string, level: string, rejected: number, seconds: number): string[] => {
+    const of = `flow_schema="${schema}",priority_level="${level}"`;
+    return [
+      `apiserver_flowcontrol_rejected_requests_total{${of},reason="queue-full"} ${rejected}`,
+      `apiserver_flowcontrol_request_execution_seconds_sum{${of},type="regular"} ${seconds}`,
+    ];
+  };
+  const stepFor = (target: string, ...flows: string[][]): string | undefined =>
+    during([...background(), sent('GET', target, 200, { code: 429 }), ...flows]).verdict.findings[0]
+      ?.nextStep;
+
+  it('point to the FlowSchema that ran longest in it, and not to the most rejected', () => {
+    const flows = [
+      flow('victims', 'narrow', 160, 1),
+      flow('hogs', 'narrow', 40, 50),
+      flow('other', 'wide', 0, 900),
+    ];
+    expect(stepFor('pods', ...flows)).toContain('FlowSchema "hogs" fill priority level "narrow"');
+  });
+
+  it('point to no FlowSchema if none took most of its time', () => {
+    const flows = ['a', 'b', 'c'].map((schema) => flow(schema, 'narrow', 60, 20));
+    expect(stepFor('pods', ...flows)).toMatch(
+      /^Find who takes the seats of priority level "narrow"/,
+    );
+  });
+
+  it('do not include those of a proxied Pod', () => {
+    expect(stepFor('pods/proxy', flow('hogs', 'narrow', 5, 50))).toContain("not flow control's");
+  });
+});
+
+it.each([
+  [0, ['replicasets.apps']],
+  [100, []],
+])('judges 600 writes of one ReplicaSet beside %d writes of Pods', (podWrites, expected) => {
+  const loop = [stored('replicasets.apps', 1), sent('PATCH', 'replicasets.apps', 600)];
+  const { verdict } = during([...background(), ...loop, sent('PATCH', 'pods/status', podWrites)]);
+  expect(verdict.findings.map(({ resource }) => resource)).toEqual(expected);
+});
+
 describe('the demand of clients', () => {
   it.each([
     ['writes', 'PUT', 'configmaps'],
@@ -492,7 +534,7 @@ describe('the demand of clients', () => {
     const report = during([...background(), ...storm]);
     expect(causes(report)).toEqual(['rejected events', 'writes events']);
     expect(report.verdict.headline).toMatch(
-      /^500 of 6,500 writes of events are rejected .* in 1 min .* 6,000 writes of Events, 100 a second/,
+      /^500 of 6,500 writes of events are rejected .* in 1 min .* 6,000 write requests for Events, 100 a second/,
     );
   });
 

@@ -109,17 +109,17 @@ describe('lists from the watch cache', () => {
 });
 
 describe('requests', () => {
-  it('that were rejected come first, with their FlowSchema, and are not counted as lists', () => {
+  it('that were rejected come first, with their priority level, and are not counted as lists', () => {
     const { verdict, resources } = reportOn([
       server('v1.35.0', 600),
       ...fullLists(200, 2000),
       requests('pods', { code: 429, count: 50 }),
-      'apiserver_flowcontrol_rejected_requests_total{flow_schema="batch",reason="queue-full"} 50',
+      'apiserver_flowcontrol_rejected_requests_total{flow_schema="batch",priority_level="low",reason="queue-full"} 50',
     ]);
     expect(verdict.findings[0]?.sentence).toBe(
       '50 of 250 lists of pods are rejected with 429, in about 10 min since server start.',
     );
-    expect(verdict.findings[0]?.advice[0]).toContain('FlowSchema "batch"');
+    expect(verdict.findings[0]?.advice[0]).toContain('priority level "low"');
     expect(resources[0]).toMatchObject({ lists: 200, rejected: 50 });
   });
 

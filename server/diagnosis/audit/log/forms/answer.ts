@@ -16,6 +16,7 @@ import { parseGoDuration } from './times';
 
 const MAX_READ_LENGTH = 4000;
 const MAX_QUOTED_LENGTH = 200;
+const DECISION = 'authorization.k8s.io/decision';
 const READS = ['get', 'list', 'watch'];
 const SECRETS = /\/secrets(?:[/?]|$)/;
 const MENTIONS_SECRET = /\bsecrets?\b/i;
@@ -52,14 +53,23 @@ export const joinWebhooks = (names: readonly string[]): string | undefined =>
 export function readAnswer(
   answer: Answer | undefined,
   annotations: Fields | undefined,
-): Pick<LoggedRequest, 'stated' | 'message' | 'statusMessage'> {
+): Pick<LoggedRequest, 'stated' | 'message' | 'statusMessage' | 'isThrottledElsewhere'> {
   const isError = answer !== undefined && isFailedCode(answer.code);
+  const isThrottledElsewhere =
+    answer?.code === 429 ? annotations?.[DECISION] !== undefined : undefined;
+  const ofAnswer = isError ? reasonOfAnswer(answer) : undefined;
+  const isRuledOut = isThrottledElsewhere && ofAnswer?.reason.fault === 'flowControl';
   const found =
-    (isError ? reasonOfAnswer(answer) : undefined) ??
+    (isRuledOut ? undefined : ofAnswer) ??
     (annotations && reasonOfAnnotations(annotations, isError));
   const isUnknown = isError && found === undefined && (answer.code >= 500 || answer.code === 429);
   const statusMessage = isError ? answer.message : undefined;
-  return { stated: found, message: isUnknown ? quoted(answer) : undefined, statusMessage };
+  return {
+    stated: found,
+    message: isUnknown ? quoted(answer) : undefined,
+    statusMessage,
+    isThrottledElsewhere,
+  };
 }
 
 function reasonOfAnnotations(annotations: Fields, isError: boolean): StatedReason | undefined {

@@ -32,6 +32,7 @@ export function fromAuditEvent(event: Fields): LoggedRequest | undefined {
     user: impersonated || userOf(event.user),
     impersonator: impersonated === '' ? undefined : userOf(event.user),
     groups: groupsOf(impersonated === '' ? event.user : event.impersonatedUser),
+    pod: impersonated === '' ? podOf(event.user) : undefined,
     webhooks: webhooksOf(annotations),
     agent: textOf(event.userAgent),
     address: firstAddress(event.sourceIPs),
@@ -77,6 +78,17 @@ export const stageOf = (stage: unknown): Stage =>
 /** Reads the name from an event's `user` object. A query may have put the name itself into the column. */
 const userOf = (user: unknown): string =>
   textOf(fieldsOf(user).username) || textOf(user).replace(/^(?:\s*\{.*|None|null)$/s, '');
+
+/** The key in `user.extra` that names the Pod of a service account's token. */
+export const POD_KEY = 'authentication.kubernetes.io/pod-name';
+/** An authenticator may put any text there, so only a possible name of a Pod counts. */
+export const POD_NAME = '[a-z0-9.-]{1,253}';
+const WHOLE_POD_NAME = new RegExp(`^${POD_NAME}$`);
+
+function podOf(user: unknown): string | undefined {
+  const name = textOf(fieldsOf(fieldsOf(fieldsOf(user).extra)[POD_KEY])[0]);
+  return WHOLE_POD_NAME.test(name) ? name : undefined;
+}
 
 const groupsOf = (user: unknown): string | undefined =>
   Object.values(fieldsOf(fieldsOf(user).groups))

@@ -4,7 +4,7 @@
  */
 import { isFailedCode, type LoggedRequest, type ObjectRef } from '../loggedRequest';
 import { readAnswer, WEBHOOK_ANNOTATION, joinWebhooks } from './answer';
-import { latenciesOf, stageOf } from './auditEvent';
+import { latenciesOf, POD_KEY, POD_NAME, stageOf } from './auditEvent';
 import { fieldsOf, unescapeText } from './fields';
 
 const TEXT = String.raw`[^"\\]*(?:\\.[^"\\]*)*`;
@@ -21,7 +21,7 @@ const EVENT = new RegExp(
     `,"user":\\{"username":"(${PLAIN})"`,
     optional('uid', PLAIN),
     `(?:,"groups":\\["(${PLAIN}(?:","${PLAIN})*)"\\]|(?!,"(?:uid|groups)"))`,
-    `${FLAT}(?:\\{${FLAT}\\})?\\}`,
+    `${FLAT}(?:\\{(${FLAT})\\})?\\}`,
     `,"sourceIPs":\\["(${PLAIN})"(?:,"${PLAIN}")*\\]`,
     optional('userAgent', `(${PLAIN})`),
     `(?:,"objectRef":\\{"resource":"([^"\\\\]+)"`,
@@ -43,6 +43,8 @@ const EVENT = new RegExp(
   ].join(''),
 );
 
+const POD = new RegExp(`"${POD_KEY}":\\["(${POD_NAME})"`);
+
 /** Longer lines have objects in them, and could overflow the stack of the regular expression. */
 const MAX_LINE_LENGTH = 32 * 1024;
 
@@ -51,15 +53,15 @@ export function fromEventLine(line: string): LoggedRequest | undefined {
   if (found === null) return undefined;
 
   const uri = unescapeText(part(found, 3));
-  const code = found[15] === undefined ? undefined : Number(found[15]);
+  const code = found[16] === undefined ? undefined : Number(found[16]);
   const isError = code !== undefined && isFailedCode(code);
-  const text = part(found, 18);
+  const text = part(found, 19);
   const annotations =
     isError || text.includes('.latency.') || text.includes('failed-open.')
       ? fieldsOf(text)
       : undefined;
-  const answer = isError ? { code, message: unescapeText(part(found, 14)), uri } : undefined;
-  const { stated, message, statusMessage } = readAnswer(answer, annotations);
+  const answer = isError ? { code, message: unescapeText(part(found, 15)), uri } : undefined;
+  const { stated, message, statusMessage, isThrottledElsewhere } = readAnswer(answer, annotations);
   return {
     id: part(found, 1),
     stage: stageOf(found[2]),
@@ -70,17 +72,19 @@ export function fromEventLine(line: string): LoggedRequest | undefined {
     user: part(found, 5),
     impersonator: undefined,
     groups: part(found, 6) || undefined,
+    pod: found[7] === undefined ? undefined : POD.exec(found[7])?.[1],
     webhooks: text.includes(WEBHOOK_ANNOTATION) ? webhooksIn(text) : undefined,
-    agent: part(found, 8),
-    address: part(found, 7),
-    receivedAt: parseMicroTime(part(found, 16)),
-    stageAt: parseMicroTime(part(found, 17)),
+    agent: part(found, 9),
+    address: part(found, 8),
+    receivedAt: parseMicroTime(part(found, 17)),
+    stageAt: parseMicroTime(part(found, 18)),
     code,
     // A later step sets it. Adding a field to an object is much slower than changing one.
     file: undefined,
     stated,
     message,
     statusMessage,
+    isThrottledElsewhere,
     latencies: annotations && latenciesOf(annotations),
   };
 }
@@ -94,14 +98,14 @@ const webhooksIn = (annotations: string): string | undefined =>
   joinWebhooks([...annotations.matchAll(WEBHOOK_CALL)].map(([, name = '']) => name));
 
 function objectRefOf(found: RegExpExecArray): ObjectRef | undefined {
-  if (found[9] === undefined) return undefined;
+  if (found[10] === undefined) return undefined;
 
   return {
-    group: part(found, 12),
-    resource: found[9],
-    subresource: part(found, 13),
-    namespace: part(found, 10),
-    name: part(found, 11),
+    group: part(found, 13),
+    resource: found[10],
+    subresource: part(found, 14),
+    namespace: part(found, 11),
+    name: part(found, 12),
   };
 }
 

@@ -8,6 +8,7 @@ import { parseGoDuration, parseTime } from './times';
 export const SERVER_MARK = '"HTTP" verb="';
 export const LEGACY_MARK = 'AUDIT: id="';
 
+const FLOW = /^[\w.-]{1,253}\/[\w.-]{1,253}$/;
 const FULL_TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)/g;
 
 /**
@@ -53,7 +54,14 @@ export function fromServerFields(
       endedAt === undefined ? undefined : endedAt - (parseGoDuration(fields.latency) ?? 0),
     stageAt: fields.latency === undefined ? undefined : endedAt,
     code: numberOf(fields.resp),
+    flow: flowOf(fields),
   };
+}
+
+/** A request that skips flow control has neither name. */
+function flowOf(fields: Fields): string | undefined {
+  const flow = `${textOf(fields.apf_pl)}/${textOf(fields.apf_fs)}`;
+  return FLOW.test(flow) ? flow : undefined;
 }
 
 /** A server in another time zone may be ahead by up to this. */

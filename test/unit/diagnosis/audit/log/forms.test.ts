@@ -235,7 +235,9 @@ describe("kube-apiserver's own log", () => {
     ['text behind a full time', `2026-05-06T10:00:01.50025Z stderr F ${text('LIST', uri, '0101')}`],
     ['JSON', JSON.stringify({ ...entry, ...more })],
   ])('is read as %s', async (_, log) => {
-    expect((await read(log)).requests).toEqual([{ ...request('a'), user: '', groups: undefined }]);
+    expect((await read(log)).requests).toEqual([
+      { ...request('a'), user: '', groups: undefined, flow: 'low/all' },
+    ]);
   });
 
   it('puts a day that is still to come into last year', async () => {

@@ -1,0 +1,117 @@
+/**
+ * Part of step 4: does the input link a sender's load to a harm? The same time or a large share links
+ * nobody. Without a link, the incident and the sender's waste stay two separate facts.
+ */
+import { sum } from '#common/collections/sum';
+import { extraCount, secondsOf, type RateChange } from './changes';
+import { isForOneObject } from './latency';
+import type { CountedInput, Flow, Period, Traffic } from './model';
+import { rowsWithin } from './periods';
+import {
+  countOf,
+  isFlowControlRejection,
+  isMost,
+  isMostOf,
+  medianMs,
+  rowsOf,
+  withOutcome,
+} from './rows';
+import { hasRisen, type SenderDemand } from './senderDemand';
+import type { Symptom } from './symptoms';
+import { BUSY_SHARE } from './tuning';
+
+/** A loop that waits for each answer has one request in flight, however slow the server is. */
+const FLOOD_IN_FLIGHT = 2;
+
+/** How well the input shows that a sender's load did the harm. */
+export type Link = 'measured' | 'guessed';
+
+/** The flow of these requests during some trouble. A FlowSchema that was written later says nothing about that time. */
+export function flowDuring(
+  traffic: Traffic,
+  { since }: Period,
+  input: CountedInput,
+): Flow | undefined {
+  const flow = input.flowOf?.(traffic);
+  return (flow?.writtenAt ?? 0) > since ? undefined : flow;
+}
+
+/** How many of the suffering requests are the sender's own. */
+export const ownCount = ({ sender }: SenderDemand, { affected }: Symptom): number =>
+  sum(affected.map(({ traffic, rows }) => (traffic.sender === sender ? countOf(rows) : 0)));
+
+/** Links a large load to 429s: its own, or those of its priority level. */
+export function linkToThrottling(
+  demand: SenderDemand,
+  symptom: Symptom,
+  input: CountedInput,
+): Link | undefined {
+  const [{ traffic: victim }] = symptom.affected;
+  if (!demand.isLarge || victim.isThrottledElsewhere === true) return undefined;
+  if (ownCount(demand, symptom) > 0) return 'measured';
+
+  const levelOf = (traffic: Traffic): string | undefined =>
+    flowDuring(traffic, symptom.episode, input)?.level;
+  const level = levelOf(victim);
+  const load = [demand.comparedTraffic[0], ...demand.controllerWork].map(({ traffic }) => traffic);
+  const unknown = load.filter((each) => level === undefined || levelOf(each) === undefined);
+  if (level !== undefined && load.some((each) => levelOf(each) === level)) return 'measured';
+
+  // Whoever fills a priority level usually gets some of its 429s too.
+  const isThrottledToo = ({ rows, isThrottledElsewhere = false }: Traffic): boolean =>
+    !isThrottledElsewhere && rowsWithin(rows, symptom.episode, input).some(isFlowControlRejection);
+  return unknown.some(isThrottledToo) ? 'guessed' : undefined;
+}
+
+/** Links a load to slow or lost requests. `waitsForEtcd`: the log's annotations say that their time went to etcd. */
+export function linkToSlowness(
+  demand: SenderDemand,
+  symptom: Symptom,
+  waitsForEtcd: boolean,
+): Link | undefined {
+  const others = symptom.affected.filter(
+    ({ traffic }) => traffic.sender !== demand.sender && isForOneObject(traffic),
+  );
+  const link = linkByTime(demand, medianMs(rowsOf(others).filter(({ timed }) => timed > 0)));
+
+  // Even a client that keeps etcd busy may only have met a slow disk.
+  if (waitsForEtcd) return link && usesEtcd(demand) ? 'guessed' : undefined;
+
+  // Requests that take as long as everybody's may only have waited, but a flood of them looks the same.
+  const isFlood = demand.extraTime >= FLOOD_IN_FLIGHT * secondsOf(demand.episode);
+  if (link === undefined) return isFlood ? 'guessed' : undefined;
+
+  const harmsOnlyItself = ownCount(demand, symptom) === symptom.count;
+  return harmsOnlyItself ? 'measured' : link;
+}
+
+export const usesEtcd = ({ mostAdded }: SenderDemand): boolean =>
+  mostAdded.traits?.source !== 'cache';
+
+/**
+ * Links a load to trouble of the whole server, if it kept the server busy. `commonWaitMs` is how long
+ * everybody's requests waited then, which is not the sender's doing.
+ */
+export function linkByTime(demand: SenderDemand, commonWaitMs = 0): Link | undefined {
+  const { comparedTraffic, controllerWork, episode, extraTime, work } = demand;
+  const [top] = comparedTraffic;
+  if (isTimed(top)) {
+    const waitedSeconds = (sum([top, ...controllerWork].map(extraCount)) * commonWaitMs) / 1000;
+
+    // Whatever they waited, the requests needed at least their estimated work.
+    const ownSeconds = Math.max(extraTime - waitedSeconds, Math.min(extraTime, work));
+    return ownSeconds >= BUSY_SHARE * secondsOf(episode) ? 'measured' : undefined;
+  }
+
+  // Traces show no earlier rate to rise from, and a request without an end may have run until the crash.
+  const areLost = isMostOf(withOutcome(top.rows, 'lost'), top.rows);
+  return hasRisen(demand) || top.traffic.isSlowOnly === true || areLost ? 'guessed' : undefined;
+}
+
+/** Whether the input has the time that the server spent on these requests. That of an open watch says nothing. */
+function isTimed({ traffic, rows }: RateChange): boolean {
+  if (traffic.kind === 'watch' || traffic.isSlowOnly === true) return false;
+
+  const admitted = rows.filter(({ outcome }) => outcome !== 'throttled');
+  return isMost(sum(admitted.map(({ timed }) => timed)), countOf(admitted));
+}

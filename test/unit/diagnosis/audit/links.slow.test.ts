@@ -1,0 +1,299 @@
+/** A client is blamed only if the log links it to the harm. `flowSchemas.slow.test.ts` has the 429s. */
+import { describe, expect, it } from 'vitest';
+import { RequestTally } from '#diagnosis/audit/count/tally';
+import { fromAuditEvent } from '#diagnosis/audit/log/forms/auditEvent';
+import { DISK_SYNC } from '#diagnosis/audit/log/forms/etcdLines';
+import { fromEventLine } from '#diagnosis/audit/log/forms/eventLine';
+import { realChangesText } from '#diagnosis/questions/realChangesText';
+import { runCommand } from '#test/processes/inProcess';
+import {
+  atRest,
+  auditEvents,
+  auditHabits,
+  START,
+  traffic,
+  type Auditing,
+  type Habit,
+} from './traffic';
+
+const END = 600;
+const INCIDENT = { from: 300, to: 400 };
+const PODS = 'list /api/v1/pods';
+const MILL = '/api/v1/namespaces/mill';
+
+const reportOn = async (habits: Habit[], how?: Auditing) => (await auditHabits(habits, how)).report;
+const calmReportOn = (habits: Habit[], how?: Auditing) =>
+  reportOn([...atRest(END), ...habits], how);
+
+const slowIn = (ms: number) => (second: number) =>
+  second >= INCIDENT.from && second < INCIDENT.to ? ms : 4;
+const slowServer = (ms: number): Habit[] => atRest(END, 20, slowIn(ms));
+const visitor = (more: Partial<Habit>): Habit => ({
+  program: 'visitor',
+  request: PODS,
+  ...INCIDENT,
+  every: 2,
+  ...more,
+});
+
+/** The severity and basis of each finding about `visitor`. */
+const verdictOn = ({ findings }: Awaited<ReturnType<typeof reportOn>>): string =>
+  findings
+    .flatMap(({ program, severity, basis }) =>
+      program === 'visitor' ? `${severity} ${basis}` : [],
+    )
+    .join();
+
+describe('slow answers', () => {
+  it.each<[string, number, Partial<Habit>, string]>([
+    ['keeps the server busy', 300, { ms: 2500 }, 'error measured'],
+    ['takes a small part of the time', 300, { ms: 600 }, 'warning measured'],
+    ['only waits like everybody', 1500, { ms: 1700 }, 'warning measured'],
+    ['has many requests waiting at once', 1500, { ms: 1500, every: 0.25 }, 'error guessed'],
+    [
+      'opens watches',
+      300,
+      { request: 'watch /api/v1/pods?watch=1', every: 0.5, more: { stage: 'ResponseStarted' } },
+      'error guessed',
+    ],
+  ])('are judged beside a client that %s', async (_, ms, habit, expected) => {
+    expect(verdictOn(await reportOn([...slowServer(ms), visitor(habit)]))).toBe(expected);
+  });
+
+  it.each([
+    [`${PODS}?resourceVersion=0`, 'etcd', 'warning measured'],
+    ['list /api/v1/events', 'visitor', 'error guessed'],
+  ])(
+    'that wait for etcd are judged beside a client that keeps sending %s',
+    async (request, first, expected) => {
+      const events = slowServer(900)
+        .flatMap(traffic)
+        .map((each) => {
+          const isSlow = each.verb === 'update' && each.stageAt! - each.receivedAt! > 500;
+          return isSlow
+            ? { ...each, latencies: { etcd: 880, queue: 0, serialize: 0, write: 0 } }
+            : each;
+        });
+      const { report } = await auditEvents([...events, ...traffic(visitor({ request, ms: 4000 }))]);
+      expect([report.findings[0]?.program, verdictOn(report)]).toEqual([first, expected]);
+    },
+  );
+
+  describe('in a log that is cut to them', () => {
+    const cut = { since: START + 310_000, until: START + 395_000 };
+    const request = 'patch /apis/example.com/v1/looms/main?dryRun=All';
+
+    it('keep a culprit whose requests seem cheap', async () => {
+      const report = await reportOn(
+        [...slowServer(400), visitor({ request, every: 1, ms: 5000 })],
+        cut,
+      );
+      expect([report.findings[0]?.program, verdictOn(report)]).toEqual([
+        'visitor',
+        'error guessed',
+      ]);
+    });
+
+    it('are not put down to the most frequent victim', async () => {
+      const habit = visitor({ request: `get ${MILL}/configmaps/a`, every: 0.1, ms: 400 });
+      expect(verdictOn(await reportOn([...slowServer(400), habit], cut))).toBe('');
+    });
+  });
+});
+
+it.each([
+  [200, 'warning measured'],
+  [3000, 'error measured'],
+])('judges a restart after lists of %d ms', async (ms, expected) => {
+  const isUp = ({ receivedAt = 0 }) => receivedAt < START + 400_000 || receivedAt > START + 430_000;
+  const events = [...atRest(END, 20), visitor({ ms })].flatMap(traffic).filter(isUp);
+  const { report } = await auditEvents(events);
+  expect(report.findings.map(({ kind }) => kind)).toContain('restart');
+  expect(verdictOn(report)).toBe(expected);
+});
+
+describe("the controllers' work", () => {
+  const controller = (request: string): Habit => ({
+    program: 'kube-controller-manager',
+    request,
+    ...INCIDENT,
+    every: 0.1,
+    more: { user: 'system:kube-controller-manager' },
+  });
+  const NEW_PODS = `create ${MILL}/pods`;
+
+  it.each([
+    ['patch /api/v1/nodes/a', 1, NEW_PODS, false],
+    ['update /api/v1/namespaces/mill', 1, NEW_PODS, false],
+    [`patch ${MILL}/services/a`, 1, NEW_PODS, false],
+    ['delete /api/v1/namespaces/yard', 1, `delete ${MILL}/pods/a`, false],
+    ['delete /api/v1/namespaces/mill', 1, `delete ${MILL}/pods/a`, true],
+    ['delete /api/v1/nodes/a', 1, NEW_PODS, true],
+    ['patch /api/v1/nodes/a', 8, NEW_PODS, true],
+    [`patch ${MILL}/services/a`, 1, `update ${MILL}/endpoints/a`, true],
+    ['patch /apis/apps/v1/namespaces/mill/deployments/a', 1, NEW_PODS, true],
+  ])(
+    'after %s, %d times, such as %s, counts for the writer: %s',
+    async (request, times, work, isCredited) => {
+      const writes = { program: 'ann', request, from: 290, to: 290 + times, every: 1 };
+      const { episodes } = await calmReportOn([writes, controller(work)]);
+      expect(episodes).not.toEqual([]);
+      expect(episodes.some(({ cause }) => cause.startsWith('ann'))).toBe(isCredited);
+    },
+  );
+});
+
+describe('a loop of writes', () => {
+  const LOOM = '/apis/apps/v1/namespaces/mill/statefulsets/loom';
+  const loop = (request: string): Habit => ({ program: 'weaver', request, to: END, every: 0.1 });
+
+  it.each([
+    ['/status', false],
+    ['/scale', true],
+    ['', true],
+  ])('to loom%s undoes those of the object: %s', async (subresource, isFight) => {
+    const owner = { program: 'syncer', request: `patch ${LOOM}`, to: END, every: 60 };
+    const { findings } = await calmReportOn([loop(`update ${LOOM}${subresource}`), owner]);
+    expect(findings[0]?.title.includes('in turn with syncer')).toBe(isFight);
+  });
+
+  it('may change nothing, so the finding says how to see the real changes', async () => {
+    const [finding] = (await calmReportOn([loop(`patch ${MILL}/configmaps/a`)])).findings;
+    expect(finding?.figures[0]).toBe('6,000 write requests');
+    expect(finding?.evidence.join()).toContain(
+      '"etcd-list get configmaps a -n mill -w --context ."',
+    );
+  });
+
+  it('that creates objects does change them', async () => {
+    const [finding] = (await calmReportOn([loop(`create ${MILL}/events`)])).findings;
+    expect(finding?.figures[0]).toBe('6,000 writes');
+    expect(finding?.evidence.join()).not.toContain('etcd-list get');
+  });
+
+  it.each([
+    ['nodes', 'a', 'get nodes a -w'],
+    ['configmaps', 'mill/$(id)', 'get configmaps -A -w'],
+    ['a;b', '--all', 'get RESOURCE -A -w'],
+  ])('gets a safe command for %s %s', (resource, object, words) => {
+    expect(realChangesText(resource, object)).toContain(words);
+  });
+});
+
+it.each([
+  ['pods?limit=100&resourceVersion=0', true],
+  ['pods?limit=100', false],
+  ['pods?resourceVersion=0', false],
+  ['events?limit=100&resourceVersion=0', false],
+])('says of %s whether the cache ignores its limit', async (path, isIgnored) => {
+  const [finding] = (await calmReportOn([visitor({ request: `list /api/v1/${path}`, ms: 900 })]))
+    .findings;
+  expect(finding?.program).toBe('visitor');
+  expect(JSON.stringify(finding).includes('ignores')).toBe(isIgnored);
+});
+
+it("puts an error before a warning, and keeps each entry's findings", async () => {
+  const events = [
+    ...atRest(END),
+    { program: 'denied', request: PODS, to: END, every: 1, more: { code: 403 } },
+  ].flatMap(traffic);
+  const etcdLog = new RequestTally();
+  const syncs = { program: '', request: `${DISK_SYNC} /`, ...INCIDENT, every: 30, ms: 2500 };
+  for (const sync of traffic(syncs)) etcdLog.add({ ...sync, slowLog: 'etcd' });
+  etcdLog.end();
+  const { findings, episodes } = (await auditEvents(events, { etcdLog })).report;
+  expect(findings.map(({ severity }) => severity)).toEqual(['error', 'warning']);
+  expect(episodes).toMatchObject([{ findings: [1] }]);
+});
+
+describe('workloads that share an account and a user agent', () => {
+  const inPod = (pod: string, address: string, more: Partial<Habit>): Habit => ({
+    program: 'manager',
+    request: PODS,
+    to: END,
+    every: 60,
+    ms: 900,
+    ...more,
+    more: { user: 'system:serviceaccount:mill:shared', pod, address, id: '' },
+  });
+  const innocent = inPod('counter-5d8f7b9c6d-x2k8q', '10.0.0.1', {});
+  const guilty = inPod('placer-58489ddf8f-mpsc9', '10.0.0.2', { ...INCIDENT, every: 1 });
+
+  it('are one caller, and the finding names the workload and address of its own requests', async () => {
+    const [finding] = (await calmReportOn([innocent, guilty])).findings;
+    expect(finding).toMatchObject({ caller: 'manager (mill/shared)', workload: 'mill/placer' });
+    expect(finding?.title).toMatch(/^manager \(in mill\/placer\) lists/);
+    expect(finding?.evidence.join()).toContain('from 10.0.0.2');
+  });
+
+  it('are not named if none sends nearly all of the requests', async () => {
+    const second = inPod(innocent.more!.pod!, '10.0.0.1', { ...INCIDENT, every: 2 });
+    const [finding] = (await calmReportOn([second, guilty])).findings;
+    expect(finding?.title).toMatch(/^manager \(mill\/shared\) lists/);
+    expect(finding?.workload).toBeUndefined();
+  });
+
+  it('leave the title of a caller with one workload alone', async () => {
+    const [finding] = (await calmReportOn([guilty])).findings;
+    expect([finding?.workload, finding?.title.startsWith(finding.caller)]).toEqual([
+      'mill/placer',
+      true,
+    ]);
+  });
+
+  it('are anonymized', async () => {
+    const report = await calmReportOn([innocent, guilty], { anonymize: true });
+    expect(report.findings[0]?.workload).toMatch(/^namespace-\d\/workload-1$/);
+    expect(JSON.stringify(report)).not.toMatch(/placer|mill|10\.0\.0/);
+  });
+
+  it.each([
+    ['tally-2964294#-x2k8q', false],
+    ['tally-x2k8#', true],
+  ])('with Pods named %s run on each Node: %s', async (name, isOnEachNode) => {
+    const pods = [2, 4, 5, 6, 7].map((n) =>
+      inPod(name.replace('#', String(n)), `10.0.0.${n}`, { every: 5 }),
+    );
+    const [finding] = (await calmReportOn(pods)).findings;
+    expect(finding?.nextStep.includes('spec.nodeName')).toBe(isOnEachNode);
+  });
+});
+
+describe("the Pod's name in an event", () => {
+  const lineWith = (pod: string): string =>
+    JSON.stringify({
+      kind: 'Event',
+      apiVersion: 'audit.k8s.io/v1',
+      level: 'Metadata',
+      auditID: 'a',
+      stage: 'ResponseComplete',
+      requestURI: '/api/v1/pods',
+      verb: 'list',
+      user: {
+        username: 'system:serviceaccount:mill:shared',
+        extra: { a: ['b'], 'authentication.kubernetes.io/pod-name': [pod] },
+      },
+      sourceIPs: ['10.0.0.2'],
+      requestReceivedTimestamp: '2026-06-01T10:00:00.000000Z',
+      stageTimestamp: '2026-06-01T10:00:01.000000Z',
+    });
+
+  it.each([
+    ['placer-0', 'placer-0'],
+    ['Bearer x', undefined],
+  ])('is read from %s as %s', (text, pod) => {
+    const line = lineWith(text);
+    const event = JSON.parse(line) as Record<string, unknown>;
+    expect([fromEventLine(line), fromAuditEvent(event)]).toMatchObject([{ pod }, { pod }]);
+  });
+
+  it('is in --requests, but not in its CSV', async () => {
+    const print = async (...flags: string[]) =>
+      (await runCommand(['audit', '-', '--requests', ...flags], { input: lineWith('placer-0') }))
+        .stdout;
+    expect(await print()).toContain('placer-0');
+    expect(JSON.parse(await print('-o', 'json'))).toMatchObject([{ pod: 'placer-0' }]);
+    expect(JSON.parse(await print('-o', 'json', '--anonymize'))).toMatchObject([{ pod: 'pod-1' }]);
+    expect(await print('-o', 'csv')).not.toContain('placer');
+  });
+});
