@@ -70,6 +70,7 @@ describe('explain SCRIPT', () => {
       'Most keys from etcd: line 3, events, 9 keys',
       'Could lead: line 2, events, up to ~12 keys',
       'Costliest in a loop: line 5, events, 3 keys, for each pass of the loop on line 4',
+      'Lines 5, 6: the cost is for each pass of the loop on line 4.',
       'Line 8: with ssh it may read another cluster, so it is not measured.',
       '  Line 9: its resource is a variable.',
       '  Line 9: it is in a comment.',
@@ -141,6 +142,7 @@ describe('explain SCRIPT', () => {
   it('guesses without counts, and explains every list with --verbose', async () => {
     const lines = ['kubectl get pods -n dock', 'kubectl get pods -A', 'kubectl get events -n dock'];
     const { stdout } = await explain(lines, '--verbose');
+    expect(stdout).toMatch(/^For Kubernetes since 1.34; for another, set --kubernetes-version/);
     expect(stdout).toContain('our guess for the costliest: line 3, events, served by etcd');
     expect(stdout.match(/(?<=^### line )\d+/gm)).toEqual(['3', '2', '1']);
   });
@@ -161,6 +163,22 @@ describe('explain SCRIPT', () => {
     expect(await keysOn('--kubernetes-version=1.34')).toEqual(['2,000', '0 or 1,500', '1']);
     expect(await keysOn('--kubernetes-version=1.38')).toEqual(['2,000', '0', '0']);
     expect(await keysOn()).toEqual(['2,000', '0 or 1,500', '0 or 1']);
+  });
+
+  it('counts the matches of a list that has its sample alone, and looks up a custom resource', async () => {
+    const lines = ['kubectl get pods -A -l app=none', 'kubectl get pods -n nowhere'];
+    const file = fileOf('job.sh', [...lines, 'kubectl get widgets -A']);
+    const flags = ['--measure', '--kubernetes-version=1.38'];
+    const { stdout } = await runCommand(['demo', '--pods=40', 'explain', ...flags, '-o', 'json', file]);
+    const [pods, , widgets] = answersOf({ stdout });
+    expect(pods?.cost?.sent.objects?.likely).toBe(0);
+    expect(widgets?.request).toContain('widgets.example.com');
+  });
+
+  it('names the most scans if no list reads etcd', async () => {
+    const lines = ['kubectl get pods -A', 'kubectl get pod a'];
+    const { stdout } = await explain(lines, '--keys=20', '--kubernetes-version=1.34');
+    expect(stdout).toContain('No priced list reads etcd. Most scanned: line 1, pods, 20 scanned');
   });
 
   it('gives a single list the answer that it gets alone', async () => {
