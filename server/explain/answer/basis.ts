@@ -80,5 +80,9 @@ function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): stri
   const sample = `${count} and a sample of ${thousands(source.objects)}`;
   if (source.unreadable > 0)
     return `${sample}, of which ${thousands(source.unreadable)} cannot be read`;
-  return source.objects >= keys ? `${count}, which were all read` : sample;
+  if (source.objects < keys) return sample;
+
+  // At one revision, a read of all objects would have placed the matches.
+  const when = stored.matches.kind === 'share' ? ' while etcd was compacted' : '';
+  return `${count}, which were all read${when}`;
 }
