@@ -142,3 +142,14 @@ it.each([
   const { answer } = summarize({ explanation: explain(asked, facts), facts, asked, basis });
   expect(answer.includes('selectableFields')).toBe(doubts);
 });
+
+it('gives a range of keys if all objects were read across a compaction', () => {
+  const places = [{ objects: 400, matched: 40, bytes: 400_000, addedBytes: 0 }];
+  const cost = { requests: 2, keys: 400, bytes: 400_000 };
+  const stored = measuredKeys({ keys: 400, places, isFair: true, unreadable: 0, cost });
+  const asked = explainRequestOfQuery(request('GET /api/v1/events?labelSelector=a&limit=5')!);
+  const basis = findBasis(asked, facts, stored);
+  const summary = summarize({ explanation: explain(asked, facts), facts, asked, basis });
+  expect(summary.cost?.etcd.keys).toMatchObject({ low: 5, high: 400 });
+  expect(summary.basis).toContain('all read while etcd was compacted');
+});
