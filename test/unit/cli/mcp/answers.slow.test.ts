@@ -26,6 +26,12 @@ it.each(['410 Gone', 'kubectl get pods --field-selector spec.size=1'])(
   },
 );
 
+it("explain repeats the sentences of usage's verdict at the top", async () => {
+  const { sentences, verdict } = await ask('explain', { query: 'status.txt' });
+  expect(sentences).toContainEqual(expect.any(String));
+  expect(verdict).toMatchObject({ sentences });
+});
+
 describe('run_list', () => {
   it.each(['etcd', 'a snapshot', 'a context'] as const)(
     "gives each name's namespace on %s",

@@ -75,10 +75,14 @@ describe('with rows=20', () => {
     });
   });
 
-  it('gives a row no more details than fit the default answer', () => {
-    const namespaces = times(5, () => ({ namespace: 'n'.repeat(1200) }));
+  it.each([
+    [700, 2],
+    [1900, 1],
+  ])("cuts a row's details of %d characters to %d, to fit 32 kB", (length, kept) => {
+    const namespaces = times(5, () => ({ namespace: 'n'.repeat(length) }));
+    const short = { namespaces: namespaces.slice(0, kept), namespacesLeftOut: 5 - kept };
     expect(cut({ resources: times(20, () => ({ namespaces })) }, 20)).toEqual({
-      resources: times(20, () => ({ namespaces: namespaces.slice(0, 2), namespacesLeftOut: 3 })),
+      resources: times(20, () => short),
     });
   });
 
