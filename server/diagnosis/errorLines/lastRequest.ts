@@ -12,12 +12,17 @@ export interface LastRequest {
   readonly notes: readonly string[];
 }
 
+interface LoggedPath extends NamedRequest {
+  /** The real URI is longer or has other values, so an answer would be about another request. */
+  readonly isPartial: boolean;
+}
+
 /** The last request of a text that reads objects. A request without a method counts as a GET. */
 export function findLastRequest(text: string): LastRequest | undefined {
   const lines = [...readEntries(text)].flatMap((entry) => entry.lines);
   const requests = lines.flatMap((line) => requestOfLine(unescapeQuotes(line)) ?? []);
   const last = requests.findLast(readsObjects);
-  if (last === undefined) return undefined;
+  if (last === undefined || last.isPartial) return undefined;
 
   const query = `GET ${withoutPunctuation(last.uri)}`;
   if (requests.length === 1) return { query, notes: [] };
@@ -31,19 +36,43 @@ const RESOURCE_NAME = /^[a-z][a-z\d-]*$/;
 const IN_PATH = /[\w.~@-]$/;
 /** The end of a text in which it continues a URL. */
 const IN_URL = /\bhttps?:\/\/[^\s"']*$/;
+/** The end of a text in which the next path is an object's field. */
+const SELF_LINK = /selfLink\W{1,4}$/i;
+/** A word such as `deleting` before a path takes the place of the method. */
+const WRITING = /\b(?:creat|updat|patch|delet)(?:e|ed|ing)?[:" ]{1,3}$/i;
 
 /** Go projects have folders such as `pkg/apis/apps/v1`, so a path alone is no request. */
-function requestOfLine(line: string): NamedRequest | undefined {
+function requestOfLine(line: string): LoggedPath | undefined {
   const request = findRequest(line);
   if (request?.objectRef === undefined) return undefined;
 
-  const before = line.slice(0, line.indexOf(request.uri));
+  const start = line.indexOf(request.uri);
+  const before = line.slice(0, start);
   if (IN_PATH.test(before) && !IN_URL.test(before)) return undefined;
+  if (SELF_LINK.test(before)) return undefined;
 
   // The group of a custom resource has a dot.
   const { group, resource } = request.objectRef;
   const isCustom = group.includes('.') && RESOURCE_NAME.test(resource);
-  return isCustom || findBuiltIn(request.objectRef) ? request : undefined;
+  if (!isCustom && !findBuiltIn(request.objectRef)) return undefined;
+
+  const verb = WRITING.test(before) ? 'write' : request.verb;
+  const after = line.slice(start + request.uri.length);
+  return { ...request, verb, isPartial: isPartial(request.uri, after) };
+}
+
+/** Such as `/:name`, `=%d` or `=${name}`, in source code or in a route. */
+const PLACEHOLDER = /\/:|=(?:%[sdv](?![\da-f])|\$?\{)/i;
+/** After a path: a placeholder, or the end of a string to which the program adds a name. */
+const PATH_GOES_ON = /^(?:[-./]{0,2}[%${<*]|\/["'`])/;
+/** After a query: the rest of a selector that has spaces. */
+const QUERY_GOES_ON = /^ +(?:(?:not)?in ?\(|!?=|[^\s&]*&\w+=)/;
+
+/** Whether the URI has a placeholder, is cut off, or goes on in the text `after` it. */
+function isPartial(uri: string, after: string): boolean {
+  if (PLACEHOLDER.test(uri)) return true;
+  if (!uri.includes('?')) return PATH_GOES_ON.test(after);
+  return /(?:\.{3}|…)$/.test(uri) || QUERY_GOES_ON.test(after);
 }
 
 const readsObjects = ({ verb, objectRef }: NamedRequest): boolean =>

@@ -12,15 +12,16 @@ export interface LastToken {
   readonly notes: readonly string[];
 }
 
-/** The last whole token of a text, or else the last that is cut off. */
+/** The last valid token of a text, or else the last that is invalid or cut off. */
 export function findLastToken(text: string): LastToken | undefined {
   const whole = [...findTokens(text)].map(({ token }) => token);
   const cut = findCutTokens(text);
-  const token = whole.at(-1) ?? cut.at(-1)?.token;
+  const valid = whole.findLast((each) => revisionOf(each) !== undefined);
+  const token = valid ?? whole.at(-1) ?? cut.at(-1)?.token;
   if (token === undefined) return undefined;
 
   const notes: string[] = [];
-  if (whole.length > 1) notes.push(describeWholeTokens(whole));
+  if (whole.length > 1) notes.push(describeWholeTokens(whole, token));
 
   const lastCut = cut.at(-1);
   if (lastCut && whole.length > 0) notes.push(describeCutToken(lastCut, cut.length, text));
@@ -30,13 +31,14 @@ export function findLastToken(text: string): LastToken | undefined {
   return { token, notes };
 }
 
-function describeWholeTokens(tokens: readonly string[]): string {
+function describeWholeTokens(tokens: readonly string[], chosen: string): string {
   const different = [...new Set(tokens)];
   const count = `The text has ${counted(tokens.length, 'whole token')}`;
   if (different.length === 1) return `${count}, all the same.`;
 
   const revisions = describeRevisions([...new Set(different.map(revisionOf))]);
-  return `${count} (${thousands(different.length)} different)${revisions}. This is the last.`;
+  const which = chosen === tokens.at(-1) ? 'the last' : 'the last valid one';
+  return `${count} (${thousands(different.length)} different)${revisions}. This is ${which}.`;
 }
 
 function describeRevisions(revisions: readonly (bigint | undefined)[]): string {

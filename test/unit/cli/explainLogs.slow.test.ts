@@ -29,6 +29,12 @@ describe('a log with several tokens', () => {
     expect(stderr).toContain(words);
   });
 
+  it('gets the last valid one decoded', async () => {
+    const { code, stdout, stderr } = await piped(page(token(640, 'mill/a')), page(token(0, 'b')));
+    expect([code, stdout]).toEqual([0, expect.stringContaining('mill/a')]);
+    expect(stderr).toContain('This is the last valid one');
+  });
+
   it('says that a client repeats one token', async () => {
     const line = page(token(640, 'a'));
     expect((await piped(line, line)).stderr).toContain('2 whole tokens, all the same.');
@@ -61,6 +67,7 @@ describe('a log with several tokens', () => {
 describe('a log line with only a path', () => {
   it.each([
     'INF calling: /api/v1/namespaces/mill/pods?limit=70',
+    'update-loop: /api/v1/namespaces/mill/pods?labelSelector=a%3Db&limit=70 in 3 s',
     'slow call (/api/v1/namespaces/mill/pods?limit=70).',
     '{"msg":"calling","to":"/api/v1/namespaces/mill/pods?labelSelector=a\\u0026limit=70"}',
     'INF calling: /apis/looms.example.com/v1/namespaces/mill/spindles?limit=70',
@@ -76,23 +83,37 @@ describe('a log line with only a path', () => {
     expect(stderr).toContain('this is the last of 2 requests');
   });
 
-  it.each(['to /apis/billing/v1/invoices', 'vet: /apis/looms.example.com/v1/types.go:4: failed'])(
-    'does not count %s',
-    async (line) => {
-      const { stdout, stderr } = await piped('to /api/v1/nodes', line);
-      expect(stdout).toContain('LIST nodes');
-      expect(stderr).not.toContain('the last');
-    },
-  );
+  it.each([
+    'to /apis/billing/v1/invoices',
+    'got {SelfLink:/api/v1/namespaces/a/pods/b}',
+    'vet: /apis/looms.example.com/v1/types.go:4: failed',
+  ])('does not count %s', async (line) => {
+    const { stdout, stderr } = await piped('to /api/v1/nodes', line);
+    expect(stdout).toContain('LIST nodes');
+    expect(stderr).not.toContain('the last');
+  });
 
-  it.each(['sent POST /api/v1/namespaces/a/secrets', 'to /api/v1/namespaces/a/pods/b/log'])(
-    'is not %s',
-    async (line) => {
-      const { stdout, stderr } = await piped('to /api/v1/nodes', line);
-      expect(stdout).toContain('LIST nodes');
-      expect(stderr).toContain('the last list, get or watch of 2 requests');
-    },
-  );
+  it.each([
+    'url = "/api/v1/namespaces/%s/pods" % mill',
+    'url = `/api/v1/namespaces/` + mill + `/pods`',
+    'route /api/v1/namespaces/:mill/pods',
+    'to /api/v1/pods?limit=%d',
+    'to /api/v1/pods?labelSelector=app in (a,b)&limit=70',
+    'to /api/v1/pods?labelSelector=a=b, c=d&limit=70',
+    'to /api/v1/pods?labelSelector=app%3Dlo...',
+  ])('gets no answer if the last is not whole: %s', async (line) => {
+    expect(await piped('to /api/v1/nodes', line)).toMatchObject({ code: 2, stdout: '' });
+  });
+
+  it.each([
+    'sent POST /api/v1/namespaces/a/secrets',
+    'deleting /api/v1/namespaces/a/pods/b',
+    'to /api/v1/namespaces/a/pods/b/log',
+  ])('is not %s', async (line) => {
+    const { stdout, stderr } = await piped('to /api/v1/nodes', line);
+    expect(stdout).toContain('LIST nodes');
+    expect(stderr).toContain('the last list, get or watch of 2 requests');
+  });
 });
 
 it.each([

@@ -59,6 +59,10 @@ describe('a number before a word', () => {
     '     12 Running\n      3 Pending\n',
     '  52000 Completed\r\n     71 Init:0/1\r\n',
     '40 Ready\n2 Cordoned\n',
+    '12 running\n3 pending\n',
+    '40 Synced\n3 Missing\n',
+    '   5200 FailedMount\n     20 Killing\n',
+    '   5200 Error\n      3 Unknown\n',
   ])('is no count of stored objects in %j', async (text) => {
     expect(await piped(text)).toMatchObject({ code: 2, stdout: '' });
   });
@@ -71,6 +75,8 @@ describe('a number before a word', () => {
     '71 Pod\n3 Secret',
     '71 Kettle\n3 Cup',
     '71 Secret\n3 Error',
+    '71 Kettle\n3 Unknown',
+    '71 Seed\n3 Mapping',
     '71 kettles\n3 ReadySet',
     '71 kettles.shop.internal',
     '71 masterleases\n3 services',
