@@ -41,6 +41,11 @@ describe('an object of Flux or Argo CD', () => {
       { 'kustomization.yaml': 'patches: [{target: {kind: HelmRelease}, patch: "[]"}]' },
       ['kustomization.yaml'],
     ],
+    [
+      'gets an inline patch without a target',
+      { 'kustomization.yaml': `patches: [{patch: ${JSON.stringify(release('b: 1'))}}]` },
+      ['kustomization.yaml'],
+    ],
   ])('that %s', async (_, edits, changedGaps) => {
     const before = {
       'a.yaml': release('a: 1'),
@@ -48,6 +53,21 @@ describe('an object of Flux or Argo CD', () => {
       'kustomization.yaml': 'namespace: a',
     };
     expect(await lintChange(before, edits)).toMatchObject({ changedGaps });
+  });
+
+  it.each([
+    ['release.yaml', ['kustomization.yaml']],
+    ['service.yaml', []],
+  ])('is named only if its own JSON patch changed: %s', async (name, changedGaps) => {
+    const before = {
+      'kustomization.yaml': `patches:
+- {target: {kind: HelmRelease}, path: release.yaml}
+- {target: {kind: Service}, path: service.yaml}`,
+      'release.yaml': '[]',
+      'service.yaml': '[]',
+    };
+    const after = { [name]: '[{op: remove, path: /spec/heat}]' };
+    expect(await lintChange(before, after)).toMatchObject({ changedGaps });
   });
 });
 
@@ -86,6 +106,26 @@ configMapGenerator: [{name: heat, files: [key=heat.txt]}]`,
     const result = await lintChange({ ...BUILD, ...CHART }, edits);
     expect(result).toMatchObject({ changedGaps });
     expect(result.gaps).toEqual(['needsHelm kiln', 'build prod/kustomization.yaml']);
+  });
+
+  it('changes with any file of its folder, if Kustomize renders a chart there', async () => {
+    const before = {
+      'prod/kustomization.yaml': 'helmCharts: [{name: kiln}]',
+      'prod/charts/kiln/values.yaml': 'heat: 900',
+    };
+    const { changedGaps } = await lintChange(before, {
+      'prod/charts/kiln/values.yaml': 'heat: 1200',
+    });
+    expect(changedGaps).toEqual(['prod/kustomization.yaml']);
+  });
+
+  it('changes if its link leads to another file', async () => {
+    const repository = Repository.with({ 'a.txt': OLD, 'b.txt': NEW, 'c.yaml': '' });
+    const link = join(repository.root, 'link.yaml');
+    symlinkSync('a.txt', link);
+    repository.commit().edit({ 'link.yaml': null });
+    symlinkSync('b.txt', link);
+    expect((await repository.lint()).changedGaps).toEqual(['link.yaml']);
   });
 
   it('is named in the text if it changed, however many there are, and else counted', async () => {

@@ -60,6 +60,19 @@ describeHelm('lint --base', (helm) => {
     },
   );
 
+  it('names a template that writes an Application, if its chart has changed', async () => {
+    const object = (kind: string): string =>
+      `apiVersion: argoproj.io/v1alpha1\nkind: ${kind}\nmetadata: {name: glaze}\n`;
+    const repository = ovenRepository({
+      'templates/app.yaml': object('Application'),
+      'templates/project.yaml': object('AppProject'),
+    });
+    expect((await lint(repository)).changedGaps).toEqual([]);
+
+    repository.edit({ 'oven/Chart.yaml': METADATA.replace('1.2.0', '1.3.0') });
+    expect((await lint(repository)).changedGaps).toEqual(['oven/templates/app.yaml']);
+  });
+
   it('reports a new version that reaches the selector, and no other', async () => {
     const raised = { 'Chart.yaml': METADATA.replace('1.2.0', '1.3.0') };
     const versioned = { 'templates/deployment.yaml': withLabel('chart: v{{ .Chart.Version }}') };

@@ -15,7 +15,7 @@ const WHY_NOT_COMPARED: Readonly<Record<GapReason, string>> = {
   ambiguous: 'it is unclear which old object this was',
   ignored: 'Git ignores its values or helpers',
   filtered: 'Git stores it as an LFS pointer or as binary data',
-  gitOps: 'it changes what Flux or Argo CD applies',
+  gitOps: 'it decides what Flux or Argo CD applies',
   link: 'a symbolic link',
   submodule: 'a submodule',
 };

@@ -1,5 +1,5 @@
 /** Finds the changed objects of Flux and Argo CD. They can change any selector, and we do not build what they apply. */
-import { basename } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '#common/collections/groupBy';
 import type { Gap } from '#selectors/checks/revision/model';
@@ -13,6 +13,7 @@ const GROUP = /\b(?:(?:helm|kustomize|source)\.toolkit\.fluxcd|argoproj)\.io\//;
 
 /** An OCIRepository or HelmChart has the version of a HelmRelease's chart. */
 const KIND = /^(?:HelmRelease|Kustomization|OCIRepository|HelmChart|Application|ApplicationSet)$/;
+const KIND_LINE = /^kind:[ \t]*["']?(\w+)/gm;
 
 interface GitOpsObject {
   /** Its kind and name. A patch may lack the namespace. */
@@ -28,11 +29,8 @@ export function changedGitOps(
   copy: RevisionCopy,
 ): Gap[] {
   const edited = files.filter((path) => changed.has(copy.nameOf(path)));
-  const patching = edited.filter(
-    (path) =>
-      isKustomization(basename(path)) &&
-      copy.has(path) &&
-      !isDeepStrictEqual(gitOpsPatches(path), gitOpsPatches(copy.inCopy(path))),
+  const patching = files.filter(
+    (path) => isKustomization(basename(path)) && hasChangedPatches(path, changed, copy),
   );
 
   const today = edited.flatMap((path) => objectsIn(path).map((object) => ({ ...object, path })));
@@ -56,6 +54,15 @@ export function changedGitOps(
   }));
 }
 
+/** The templates that write such objects, as in an app of apps. Any input of their chart may change them. */
+export function gitOpsTemplates(templates: readonly string[]): Gap[] {
+  const writesOne = (text: string): boolean =>
+    GROUP.test(text) && [...text.matchAll(KIND_LINE)].some(([, kind = '']) => KIND.test(kind));
+  return templates
+    .filter((path) => writesOne(readText(path)))
+    .map((path) => ({ path, reason: 'gitOps' }));
+}
+
 function objectsIn(path: string): GitOpsObject[] {
   const text = readText(path);
   if (!GROUP.test(text)) return [];
@@ -66,6 +73,18 @@ function objectsIn(path: string): GitOpsObject[] {
     const isGitOps = GROUP.test(String(valueAt(object, 'apiVersion'))) && KIND.test(kind);
     return isGitOps ? { id: `${kind} ${name}`, spec: valueAt(object, 'spec') } : [];
   });
+}
+
+function hasChangedPatches(path: string, changed: ChangedFiles, copy: RevisionCopy): boolean {
+  if (!copy.has(path)) return false;
+
+  // The file of a JSON patch does not say which kind it changes.
+  const patches = gitOpsPatches(path);
+  const names = patches.map((it) => valueAt(it, 'path')).filter((it) => typeof it === 'string');
+  if (names.some((name) => changed.has(copy.nameOf(join(dirname(path), name))))) return true;
+
+  const isEdited = changed.has(copy.nameOf(path));
+  return isEdited && !isDeepStrictEqual(patches, gitOpsPatches(copy.inCopy(path)));
 }
 
 /** The patches that a kustomization has for such objects. */

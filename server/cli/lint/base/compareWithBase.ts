@@ -24,7 +24,7 @@ import { reportedBelow } from '../files';
 import { readProject, type Project } from '../readProject';
 import type { BaseGap, BaseReport } from '../report';
 import { ChangedFiles } from './changedFiles';
-import { changedGitOps } from './changedGitOps';
+import { changedGitOps, gitOpsTemplates } from './changedGitOps';
 import { changeFindings } from './changeFindings';
 import { compareChart } from './compareChart';
 import { GapInputs } from './gapInputs';
@@ -65,7 +65,9 @@ export async function compareWithBase(
     const files = [...read].filter(isReported);
     const changed = new ChangedFiles(copy);
     const gaps = [
-      ...(helm ? [] : unrenderedCharts(files, checked)),
+      ...(helm
+        ? gitOpsTemplates(files.filter((it) => isTemplate(it)))
+        : unrenderedCharts(files, checked)),
       ...comparison.gaps,
       ...copy.filtered.map((path): Gap => ({ path, reason: 'filtered' })),
       ...changedGitOps(
