@@ -143,6 +143,17 @@ describe('plain files', () => {
     expect(code).toBe(0);
   });
 
+  it.each([
+    ['the flag', 'app', '{}', ['--fail-on=remark'], 0],
+    ['the project file', 'app', 'failOn: hint', [], 0],
+    ['no force', 'other', 'severity: {immutable-selector: remark}', ['--fail-on=remark'], 1],
+  ])('fails on remarks only if Flux does not force: %s', async (_, path, project, flags, code) => {
+    const flux = `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec: {path: ./${path}, force: true}\n`;
+    const before = { '.etcd-list.yaml': project, 'app/a.yaml': OLD, 'flux.yaml': flux };
+    const result = await Repository.with(before).edit({ 'app/a.yaml': NEW }).lint({ flags });
+    expect(result).toMatchObject({ code, refused: ['information app/a.yaml:6'] });
+  });
+
   it('is quiet for a label that moves to an Application of Argo CD', async () => {
     const argo = `apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {source: {path: app, kustomize: {commonLabels: {team: clay}}}}\n`;
     const before = { 'app/a.yaml': workload('app: kiln, team: clay') };

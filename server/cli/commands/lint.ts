@@ -9,7 +9,7 @@ import { uncheckedLines } from '../lint/clusterText';
 import { costText } from '#selectors/checks/cluster/clusterText';
 import { lintDocument, lintJson } from '../lint/json';
 import { lintFiles } from '../lint/lintFiles';
-import { failsRun, totalCounts } from '../lint/report';
+import { totalCounts } from '../lint/report';
 import { sarif } from '../lint/sarif';
 import { chartFailures, gapLines, hiddenLines, lintSummary } from '../lint/text';
 import { handOver } from '../reports/handOver';
@@ -37,7 +37,7 @@ export async function runLint(
   if (plan.output === 'sarif') await context.rows.write(sarif(report, version));
   handOver(context, () => ({ kind: 'lint', document: lintDocument(report, plan.verbose) }));
   for (const { text } of chartFailures(report)) warn(context, text);
-  const failing = files.find(failsRun);
+  const failing = files.find(({ failsRun }) => failsRun);
 
   // An assistant cannot add --helm either.
   const hidden = hiddenLines(files, plan.helm || isAssistant);

@@ -9,6 +9,7 @@ import type { CheckedTemplate } from '#selectors/helm/model';
 import { KustomizeContext, MAX_FOLDERS } from '#selectors/language/kustomize/kustomizeContext';
 import { storedName, titleOf } from '#selectors/language/across/places';
 import {
+  isForcedChange,
   diagnostic,
   withoutCodes,
   type Diagnostic,
@@ -30,6 +31,7 @@ import { levelsFor, projectFilesOf, withSeverities } from './projectSetup';
 import { readProject, type Project } from './readProject';
 import {
   countBySeverity,
+  reachesLevel,
   moreText,
   omittedCounts,
   placedDiagnostics,
@@ -267,6 +269,11 @@ async function reportOn(
     omitted: withoutCodes(file.omitted, isIgnored),
     severities,
   };
+
+  // A change that Flux forces is applied, so it fails no job, whatever `failOn` is.
+  const unforced = kept.filter((found) => !isForcedChange(found));
+  const deciding = { ...checked, diagnostics: withSeverities(unforced, severities) };
+
   for (const code of file.diagnostics.flatMap(codesOf)) if (isIgnored(code)) matched.add(code);
   const isPrinted = plan.output === 'text';
   const columns = context.rows.isTTY ? (context.rows.columns ?? Infinity) : undefined;
@@ -278,6 +285,7 @@ async function reportOn(
     selectors,
     gaps: plan.verbose ? placedGaps(file, selectors) : [],
     failOn,
+    failsRun: reachesLevel(deciding, failOn),
     counts: countBySeverity(checked),
     diagnostics: isPrinted ? [] : placedDiagnostics(checked, least),
     omitted: omittedCounts(checked, least),

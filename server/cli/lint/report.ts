@@ -53,6 +53,7 @@ export interface LintedFile {
   readonly isFullyChecked: boolean;
   /** The lowest severity at which the file fails the run. */
   readonly failOn: DiagnosticLevel;
+  readonly failsRun: boolean;
   /** Counts all diagnostics, including hidden ones. */
   readonly counts: Counts;
   /** The diagnostics to print. */
@@ -234,8 +235,9 @@ export function countBySeverity(file: CheckedFile): Counts {
   return countEach((severity) => diagnosticCount(file, severity));
 }
 
-export function failsRun({ counts, failOn }: LintedFile): boolean {
-  return SEVERITIES.some((severity) => counts[severity] > 0 && isShown(severity, failOn));
+/** Whether the file has a diagnostic of this severity, or a worse one. */
+export function reachesLevel(file: CheckedFile, least: DiagnosticLevel): boolean {
+  return SEVERITIES.some((level) => isShown(level, least) && diagnosticCount(file, level) > 0);
 }
 
 export function totalCounts(files: readonly LintedFile[]): Counts {

@@ -173,6 +173,10 @@ export const levelOf = (found: Classified): DiagnosticLevel =>
 
 export const isError = (found: Classified): boolean => levelOf(found) === 'error';
 
+/** Whether Flux may apply this changed selector by force. Ask before the user's severities are applied. */
+export const isForcedChange = ({ code, severity }: Classified): boolean =>
+  code === 'immutable-selector' && severity === 'information';
+
 export function chosenLevel(found: Classified, severities: Severities): DiagnosticLevel | 'off' {
   const { code, doubtedCode } = found;
 
@@ -183,9 +187,8 @@ export function chosenLevel(found: Classified, severities: Severities): Diagnost
   const { partOf, followsSetting = partOf } = ruleOf(code);
   const chosen = severities[code] ?? (followsSetting && severities[followsSetting]);
 
-  // A change that Flux may apply by force stays a remark, however strict the rule is set.
-  const isForced = code === 'immutable-selector' && found.severity === 'information';
-  if (isForced && (chosen === 'error' || chosen === 'warning')) return 'information';
+  // It stays a remark, however strict the rule is set.
+  if (isForcedChange(found) && (chosen === 'error' || chosen === 'warning')) return 'information';
   return chosen ?? levelOf(found);
 }
 
