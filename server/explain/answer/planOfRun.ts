@@ -150,8 +150,10 @@ function seenThroughServer(asked: ExplainRequest, { total, lists }: ServedRun): 
 
   // Only the last list can have several pages, since it goes on to the end.
   const uncountedPages = (lists.at(-1)?.requests ?? 1) - 1;
-  if (isFiltered && uncountedPages > 1 && before && last) {
-    const rest = last.matched - before.matched;
+  const rest = (last?.matched ?? 0) - (before?.matched ?? 0);
+
+  // If every key matches, each page ends where the limit says.
+  if (isFiltered && uncountedPages > 1 && before && last && last.keys - before.keys > rest) {
     const earliest = { keys: before.keys + rest, matched: last.matched };
     const latest = { keys: last.keys - rest, matched: before.matched };
 

@@ -237,15 +237,13 @@ function priced(plan: CostedPlan, seen: Seen): OneLane {
   if (seen.extremes === undefined) return knownLane(servedBy, { keys, requests, scanned });
 
   const others = seen.extremes.map((known) => knownWork(plan, known));
-  const ofOthers = (name: 'keys' | 'etcdRequests' | 'scanned'): Figure[] =>
-    others.flatMap((other) => other[name] ?? []);
+  const ofOthers = (name: 'keys' | 'scanned'): Figure[] => others.flatMap((other) => other[name] ?? []);
   const anyKeys = widened(keys, ofOthers('keys'));
 
   // A page fetches at most twice the keys that it evaluates, and one limit more (rule P1).
   const most = 2 * anyKeys.low + plan.limit * (work.lists?.high ?? 1);
   return knownLane(servedBy, {
     keys: servedBy === 'cache' ? keys : { ...anyKeys, high: Math.max(anyKeys.high, most) },
-    requests: requests && widened(requests, ofOthers('etcdRequests')),
     scanned: scanned && widened(scanned, ofOthers('scanned')),
   });
 }

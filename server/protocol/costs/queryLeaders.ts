@@ -140,7 +140,7 @@ function leaderText(
 
   const lines: LeadingLine[] = [];
   if (first === undefined) {
-    lines.push({ text: 'none for certain' });
+    lines.push({ text: 'not certain' });
   } else {
     const forRows = name === 'keys' ? ` for ${counted(rowsOf(first.query) ?? 0, 'row')}` : '';
     lines.push({ text: first.named + forRows, leader: first.query });

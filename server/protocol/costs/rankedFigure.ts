@@ -17,7 +17,7 @@ export interface RankedFigure {
 export function rankedFigure(lane: Lane | undefined, name: FigureName): RankedFigure | undefined {
   const cases = lane ? casesOf(lane) : [];
   const amounts = cases.flatMap((each) => (isKnown(each) ? (each.work[name] ?? []) : []));
-  const figures = amounts.map(toFigure).toSorted((a, b) => a.likely - b.likely);
+  const figures = amounts.map(toFigure);
   const [first] = figures;
   if (first === undefined || figures.length < cases.length) return undefined;
 

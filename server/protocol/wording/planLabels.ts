@@ -121,7 +121,9 @@ export function keysLabel(plan: CostPlan, lane: Lane): string {
   const known = cases.filter(isKnown).map(({ work }) => work.keys);
   const sorted = known.toSorted((a, b) => toFigure(a).likely - toFigure(b).likely);
   const open = cases.find((each) => each.is === 'unknown');
-  if (open === undefined) return `${alternatives(sorted)} keys`;
+
+  // The comma keeps a value apart from a range that follows it.
+  if (open === undefined) return `${alternatives(sorted).replace(/ or (?=\S+ to )/, ', or ')} keys`;
 
   const [least] = sorted;
   if (least === undefined) return unknownKeys(plan, open);

@@ -8,7 +8,7 @@ import { builtInTarget } from '#engine/lists/targets/target';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { lanesOfServedRun, serverOfOwnRun, type ServedList } from '#explain/answer/planOfRun';
 import { gatherFacts } from '#explain/facts/gatherFacts';
-import { CostPlan, servedByOf } from '#protocol/costs/costPlan';
+import { CostPlan, likelyOf, servedByOf } from '#protocol/costs/costPlan';
 import type { ServedTotal, ServerCounts, WorkedOut } from '#protocol/costs/served';
 import { fits } from '#protocol/messages/schema';
 import { laneLabels } from '#protocol/wording/planLabels';
@@ -100,6 +100,16 @@ describe('one page on a context', () => {
       'This answer is for Kubernetes 1.30, the nearest version to 1.29 that we know.',
       'Your API server (Kubernetes 1.29, default settings) reads 155 keys from etcd in 5 requests.',
     ]);
+  });
+
+  it.each([
+    ['v1.30.4', 5],
+    ['v1.29.4', undefined],
+  ])("takes a namespace's Pods for the scan of %s only if it has their index", (version, scanned) => {
+    const request = { resourceVersion: '0', labelSelector: '' };
+    const workedOut = { why: 'anyRevision', ownRequests: [] } as const;
+    const { yours } = onContext({ version }, { request, workedOut, total: { continue: '' } });
+    expect(likelyOf(yours?.lane, 'scanned')).toBe(scanned);
   });
 
   it('says why the keys of Events are unknown, but needs no count to know that a cache reads none', () => {
@@ -207,6 +217,13 @@ describe('later pages on a context', () => {
     ['v1.38.0', 'cache'],
   ])('on %s are served by %s', (version, servedBy) => {
     expect(servedByOf(walk({ version }).yours?.lane)).toBe(servedBy);
+  });
+
+  it('are exact if every key matches', () => {
+    const etcd = { keys: 50, evaluated: 50, pages: [] };
+    const workedOut = { etcd, firstPageKeys: 5, ownRequests: [] };
+    const total = { requests: 10, returned: 50, continue: '' };
+    expect(keysOf(onContext({ version: 'v1.32.0' }, { total, workedOut }))).toEqual(['45 keys']);
   });
 
   it('cost exactly the pages fetched after Next page', () => {

@@ -168,7 +168,7 @@ it('ranks the known keys, and names an either-or beside them only if it could le
     'Most scanned: line 2, pods, 9',
   ]);
   expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 3)).toEqual([
-    'Most keys from etcd: none for certain',
+    'Most keys from etcd: not certain',
     '  Could lead: line 2, pods, 0 or 900',
   ]);
   expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
