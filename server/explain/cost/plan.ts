@@ -221,7 +221,7 @@ function indexedField({ list }: Base): string | undefined {
 
 /**
  * Whether the watch cache scans all namespaces, even for a list of one. In 1.30 only Pods are
- * narrowed to a namespace, by an index (gate `StorageNamespaceIndex`), and before 1.30 none are.
+ * narrowed to a namespace, by an index (gate `StorageNamespaceIndex`).
  */
 function scansAllNamespaces({ list, facts }: Base): boolean {
   const { narrowed, resource } = list;
