@@ -154,6 +154,14 @@ describe("the server's counters", () => {
     });
   });
 
+  it('name the likely causes if the cache served nothing, unless it need not have', () => {
+    const total = { counts: { etcd, otherLists: 0 } };
+    const noteOf = (request: Partial<ListRequest>) => planTexts(onContext(V134, { request, total }))[1];
+    expect(noteOf({})).toContain('may be off, or etcd older than');
+    expect(noteOf({ resource: 'events' })).toBeUndefined();
+    expect(noteOf({ resourceVersion: '7', resourceVersionMatch: 'Exact' })).toBeUndefined();
+  });
+
   it('overrule the version if one of them stood still', () => {
     expect(counted({ etcd, otherLists: 2 })).toMatchObject({
       settings: 'counters',
