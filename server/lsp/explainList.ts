@@ -50,10 +50,10 @@ export function registerExplainList(router: Router, services: Services): void {
     const { versionFrom } = known;
     const readsAllPages = params.inFile?.client?.toEnd === true;
     const explained = { explanation, facts: known, asked, stored, readsAllPages };
-    const { verdict, ...summary } = listSummary(explained, params.run);
+    const { exceptions, ...summary } = listSummary(explained, params.run);
     return {
       ...explanationResult(explanation, estimate),
-      verdict,
+      exceptions,
       summary,
       ...(explanation.server && { versionFrom }),
     };
@@ -120,7 +120,7 @@ function parseGivenKeys({ given: texts }: ExplainParams): StoredKeys | undefined
 function explanationResult(
   explanation: Explanation,
   estimate: Estimate | undefined,
-): Omit<ExplainedList, 'summary' | 'verdict'> {
+): Omit<ExplainedList, 'summary' | 'exceptions'> {
   const { request, trail, alternatives } = explanation;
   const { end } = likelyPath(trail);
   return {

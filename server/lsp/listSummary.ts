@@ -11,7 +11,7 @@ import type { Format, RequestCost } from '#explain/cost/model';
 import { findBasis } from '#explain/answer/basis';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { keysText, storedText } from '#explain/answer/estimateText';
-import { etcdVerdict } from '#explain/answer/etcdVerdict';
+import { etcdExceptions } from '#explain/answer/whyEtcd';
 import { otherEtcdOf } from '#explain/answer/otherEtcd';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
@@ -46,7 +46,7 @@ const MISSING_TEXTS: Readonly<Record<MissingInput, string>> = {
 export function listSummary(
   explained: Explained,
   finished: ExplainParams['run'],
-): ListSummary & Pick<ExplainedList, 'verdict'> {
+): ListSummary & Pick<ExplainedList, 'exceptions'> {
   // A run beats a sample, but given figures may be for another cluster.
   const run = finished?.given && isGiven(explained.stored) ? undefined : finished;
   const asked = { ...explained.asked, toEnd: (run?.isWalk ?? explained.readsAllPages) === true };
@@ -72,9 +72,8 @@ export function listSummary(
   const hasTypedFigures = run?.served !== undefined && isGiven(explained.stored);
   const tokenTabCounts = isPastFirstPage && !hasTypedFigures;
   return {
-    verdict: etcdVerdict(withoutUnusedPages(subject)),
+    exceptions: etcdExceptions(withoutUnusedPages(subject)),
     ...(plan && { plan }),
-    heading: '',
     answer,
     costs: costs.filter(({ isImplied }) => !isImplied),
     toTheEnd: tokenTabCounts ? [] : toTheEnd,

@@ -187,8 +187,8 @@ it('calls no matches unknown after a run without a selector', async () => {
 
 it('names the cases in which a list that the cache serves reaches etcd', async () => {
   const client = await server.start();
-  const { verdict } = await client.request('etcdList/explainList', params());
-  expect(verdict.exceptions).toEqual([
+  const { exceptions } = await client.request('etcdList/explainList', params());
+  expect(exceptions).toEqual([
     'the watch cache is turned off for this resource',
     'a member of etcd does not support RequestWatchProgress',
     "the cache does not see etcd's current revision within 3 s",

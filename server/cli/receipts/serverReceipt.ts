@@ -6,8 +6,8 @@ import { ownRequestsText } from '#protocol/wording/workedOutText';
 import { servedLines } from '#protocol/wording/costText';
 import {
   toServerCounts,
-  type ServerCost,
-  type UnknownCost,
+  type CounterIncreases,
+  type UnreadCounters,
 } from '#engine/sources/apiServer/serverCost';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ListOutcome } from '#engine/lists/run';
@@ -171,7 +171,7 @@ function workedOutJson({ etcd, why, message, ownRequests }: WorkedOut, plan: Cos
 const UNKNOWN = { etcd: null, watchCache: null } as const;
 
 /** An API server's counters for the JSON receipt. Null where a cost is unknown. A missing counter means zero. */
-function costJson(cost: ServerCost | UnknownCost): object {
+function costJson(cost: CounterIncreases | UnreadCounters): object {
   if ('unknown' in cost) return UNKNOWN;
 
   const { lists = 0, fetched = 0, evaluated = 0, returned = 0, requests = 0 } = cost.etcd ?? {};

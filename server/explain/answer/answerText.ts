@@ -11,7 +11,7 @@ import { describeWork } from '#explain/cost/rules';
 import { sizesOf } from '#explain/cost/sizes';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { MAX_REPLY_BYTES } from './assumptions';
-import { whyNotCached } from './etcdVerdict';
+import { whyNotCached } from './whyEtcd';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { refusalText } from './explanationText';
 import { countText, etcdFigures, numberText, objectsText } from './figureText';

@@ -87,13 +87,7 @@ export interface CheaperRow extends WayFigures {
 export interface ListSummary {
   /** The cost without a run. Absent for a request that is no list of an API server. */
   readonly plan?: CostPlan;
-  /** The bold answer: what the user's API server reads from etcd. */
-  readonly heading: string;
-  /** What each version does, if `answer` and the costs only assume one. */
-  readonly versionCases?: string;
   readonly answer: string;
-  /** Set if the server's counters of the run contradict the answer: how, and why. */
-  readonly contradiction?: string;
   readonly costs: readonly { readonly payer: string; readonly text: string }[];
   /** Sentences on the later pages, and on how long their tokens last. Empty after a run's second page. */
   readonly toTheEnd: readonly string[];
@@ -101,7 +95,7 @@ export interface ListSummary {
   readonly basis: string;
   /** The number of objects is unknown, and no run was given. The panel says how to get it. */
   readonly needsCounts?: true;
-  /** The request's own figures. Absent without counts, or if the counters contradict them. */
+  /** The request's own figures. Absent without counts. */
   readonly figures?: WayFigures;
   readonly cheaper: readonly CheaperRow[];
   /** Set if no cheaper way makes the list read less: says so, and what is left to do. */
@@ -114,12 +108,8 @@ export interface ExplainedList {
   /** Absent for a key prefix, which no version lists. */
   readonly versionFrom?: VersionSource;
   readonly way: ServingWay;
-  /** Whether an API server would read etcd for the list, and when. */
-  readonly verdict: {
-    readonly answer: string;
-    /** Clauses that follow "It reads etcd if". */
-    readonly exceptions: readonly string[];
-  };
+  /** When a list that the watch cache serves reads etcd after all: clauses that follow "It reads etcd if". */
+  readonly exceptions: readonly string[];
   /** One sentence that says who serves the list. */
   readonly served: string;
   readonly notes: readonly string[];

@@ -14,7 +14,7 @@ function cacheText({ evaluated }: NonNullable<ServerCounts['watchCache']>): stri
     : `scanned ${counted(evaluated, 'object')} in its watch cache`;
 }
 
-export function etcdReadText({ fetched, requests }: NonNullable<ServerCounts['etcd']>): string {
+function etcdReadText({ fetched, requests }: NonNullable<ServerCounts['etcd']>): string {
   const keys = fetched === undefined ? '' : ` ${counted(fetched, 'key')}`;
   return `read${keys} from etcd${requests ? ` in ${counted(requests, 'request')}` : ''}`;
 }

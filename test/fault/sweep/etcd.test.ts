@@ -246,7 +246,7 @@ const IGNORE_VERSION = /^editor (?:list|tree|completion|overview|usage)$/;
 function withVersionGap(each: Case): Case {
   const gap: Gap = IGNORE_VERSION.test(each.command)
     ? { request: VERSION_READ, harmless: 'this job says nothing about the API server' }
-    : { request: VERSION_READ, says: /an unknown version|assume|version and flags are unknown/ };
+    : { request: VERSION_READ, says: /unknown version|assume|version and flags are unknown/ };
   return { ...each, gaps: [gap, ...(each.gaps ?? [])] };
 }
 

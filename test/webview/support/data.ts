@@ -429,7 +429,6 @@ const PODS = { one: 'Pod', many: 'Pods' };
 
 const SUMMARY: ExplainedList['summary'] = {
   plan: planOf(inCache(50_000), { ran: 'neither', kind: PODS, got: { rows: 100 } }),
-  heading: 'Your API server: no keys from etcd',
   toTheEnd: [],
   answer: `${ANSWER}: it scans 50,000 Pods and sends 100.`,
   costs: [
@@ -485,13 +484,10 @@ export function explained({ query, measure, given, run }: ExplainParams): Explai
     summary: isKnown || run ? SUMMARY : SUMMARY_IN_WORDS,
     way: 'watchCache',
     versionFrom: { kind: 'assumed' },
-    verdict: {
-      answer: 'no keys from etcd',
       exceptions: [
         'the watch cache is turned off for this resource',
         "the cache does not see etcd's current revision within 3 s",
       ],
-    },
     served: 'Most likely: From the watch cache, at most 100 objects; etcd reads no object.',
     notes: [],
     chains: [

@@ -11,7 +11,7 @@ import type { ServerCounts } from '#protocol/costs/served';
 import { ClusterError, isForbidden } from './client/errors';
 import type { GetPath } from './client/kubectl';
 
-export interface ServerCost {
+export interface CounterIncreases {
   /** Undefined where no list of the resource read etcd. */
   readonly etcd: EtcdLists | undefined;
   readonly cache: CacheLists | undefined;
@@ -19,21 +19,21 @@ export interface ServerCost {
   readonly otherLists: number;
 }
 
-export interface UnknownCost {
+export interface UnreadCounters {
   readonly unknown: string;
 }
 
-const SEVERAL_SERVERS: UnknownCost = {
+const SEVERAL_SERVERS: UnreadCounters = {
   unknown: 'several API servers answered, and each has its own counters',
 };
 
 /** For a list of an aggregated API server, or of a resource that is not stored. */
-const NOT_COUNTED: UnknownCost = {
+const NOT_COUNTED: UnreadCounters = {
   unknown:
     'no counter of the API server shows this list: the resource may be served elsewhere or counted under another name',
 };
 
-const NO_COST: ServerCost = { etcd: undefined, cache: undefined, otherLists: 0 };
+const NO_COST: CounterIncreases = { etcd: undefined, cache: undefined, otherLists: 0 };
 
 /** Wraps `get` so that all requests keep the connection of the first, since each API server has its own counters. */
 export function onOneServer(get: GetPath): GetPath {
@@ -53,7 +53,7 @@ export async function startCounting(
   get: GetPath,
   target: ListTarget,
   options: ReadScrape,
-): Promise<(lists: number) => Promise<ServerCost | UnknownCost>> {
+): Promise<(lists: number) => Promise<CounterIncreases | UnreadCounters>> {
   const before = await tryScrape(get, options);
   return async (lists) => {
     if ('unknown' in before) return before;
@@ -63,7 +63,7 @@ export async function startCounting(
   };
 }
 
-async function tryScrape(get: GetPath, options: ReadScrape): Promise<Scrape | UnknownCost> {
+async function tryScrape(get: GetPath, options: ReadScrape): Promise<Scrape | UnreadCounters> {
   try {
     return await readScrape('/metrics', get('/metrics'), options);
   } catch (error) {
@@ -78,7 +78,7 @@ function serverCost(
   after: Scrape,
   { name, path }: ListTarget,
   lists: number,
-): ServerCost | UnknownCost {
+): CounterIncreases | UnreadCounters {
   if (before.servers[0]?.startedAt !== after.servers[0]?.startedAt) return SEVERAL_SERVERS;
 
   const { servers } = increases(before.servers, after.servers, undefined);
@@ -101,7 +101,7 @@ function serverCost(
 const isRead = ({ etcd, cache }: ResourceLoad): boolean => (etcd ?? cache) !== undefined;
 
 /** The clients' cost, without a cache check that ran at the same time. */
-function clientCost({ etcd, cache, own }: ResourceLoad): Omit<ServerCost, 'otherLists'> {
+function clientCost({ etcd, cache, own }: ResourceLoad): Omit<CounterIncreases, 'otherLists'> {
   const isOnlyCheck = own.checks > 0 && cache?.clients.lists === 0;
   return {
     etcd: own.isAll || etcd === undefined ? undefined : withPointReads(etcd.clients),
@@ -115,7 +115,7 @@ function withPointReads(etcd: EtcdLists): EtcdLists {
   return requests < lists && fetched <= lists ? { ...etcd, requests: lists } : etcd;
 }
 
-export function toServerCounts({ etcd, cache, otherLists }: ServerCost): ServerCounts {
+export function toServerCounts({ etcd, cache, otherLists }: CounterIncreases): ServerCounts {
   return {
     ...(etcd && {
       etcd: omitUndefined({

@@ -116,7 +116,7 @@ describe('Bridge', () => {
   });
 
   it('reports the worked-out cost of the given query only', async () => {
-    const etcdCost = { lists: [], summary: '', scanned: 240 };
+    const etcdCost = { lists: [], isMetricsForbidden: true };
     const server = new FakeServer({
       'etcdList/list': () => ({ total, unreadable: [] }),
       'etcdList/etcdCost': () => etcdCost,
@@ -135,7 +135,7 @@ describe('Bridge', () => {
     const { bridge, ask } = await setup(server);
     server.answers['etcdList/etcdCost'] = async () => {
       await ask('list', list('b'));
-      return { lists: [], summary: '' };
+      return { lists: [] };
     };
     const onEnd = vi.fn();
     bridge.runQuery({ handle, query, follow: false, onEnd });

@@ -23,7 +23,7 @@ async function explainedRun(over: Partial<LastRun>, asked: FileRequest = request
 }
 
 it("passes on a query's last run on the open connection", async () => {
-  const etcdCost = { lists: [], summary: '' };
+  const etcdCost = { lists: [] };
   expect(await explainedRun({ etcdCost })).toEqual({ connectionNumber: 1, total, etcdCost });
 });
 

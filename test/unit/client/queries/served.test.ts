@@ -55,7 +55,7 @@ it.each([
   ]);
 });
 
-const etcdCost = { lists: [{ ownRequests: [page] }], summary: 'From etcd, it takes 3 requests.' };
+const etcdCost = { lists: [{ ownRequests: [page] }] };
 
 it('writes what the list takes from etcd, and our own reads', () => {
   const collected = new Collected('pods', 10);

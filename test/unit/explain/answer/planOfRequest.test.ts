@@ -16,7 +16,7 @@ function summaryOf(version: string, request: Partial<ListRequest>, known: KnownO
 
 function printed(drawingColumns: number, ...args: Parameters<typeof summaryOf>): string {
   const layout = { maxLines: 20, advice: '', more: '', drawingColumns };
-  return summaryLines(summaryOf(...args), layout, 1000).join('\n');
+  return summaryLines(summaryOf(...args), layout).join('\n');
 }
 
 it.each<[string, Partial<ListRequest>, string, string, string]>([
@@ -57,6 +57,6 @@ it('draws the plan in place of the answer, and keeps the seats and the origin of
 
 it.each(['pods', 'secrets'])('guesses nothing about the later pages of %s in a pipe', (resource) => {
   const text = printed(0, 'v1.34.3', { resource, toEnd: true }, { keys: 500 });
-  expect(text).toMatch(/changed in the last minutes, it would read no keys .*; otherwise it would read 400 keys/);
+  expect(text.replaceAll('\n', ' ')).toMatch(/changed in the last minutes, it would read no keys .*; otherwise it would read 400 keys/);
   expect(text).not.toMatch(/^ {2}etcd /m);
 });

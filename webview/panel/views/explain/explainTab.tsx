@@ -159,7 +159,7 @@ function versionCases(plan: CostPlan | undefined): string {
 /** What the API server's figures rest on, and when they do not hold. */
 function detailsFold(answer: ExplainedList | null, isDrawnAbove: boolean): VNode {
   const { basis = '', costs = [], toTheEnd = [], needsCounts } = answer?.summary ?? {};
-  const exceptions = answer?.verdict.exceptions ?? [];
+  const exceptions = answer?.exceptions ?? [];
   const hasFigures = !needsCounts && costs.length > 0 && basis !== '';
   const cases = versionCases(answer?.summary.plan);
   const isEmpty = !hasFigures && cases === '' && toTheEnd.length + exceptions.length === 0;
