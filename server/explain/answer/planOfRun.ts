@@ -1,7 +1,6 @@
 /** Fills the cost plan of a list that has run, on any source. */
 import { sum } from '#common/collections/sum';
 import { readCompactRevision } from '#engine/store/cache/compaction';
-import type { EtcdAccess } from '#engine/sources/source';
 import type { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
 import { activeFilters } from '#engine/lists/request';
@@ -33,7 +32,7 @@ const COMPACTION_LAG_MS = 5 * 60_000;
 export interface OwnRun {
   readonly pageEnds: PageEnds;
   /** To read the revision of its last compaction, if that decides who serves the later pages. */
-  readonly etcd: EtcdAccess['reader'];
+  readonly etcd: Parameters<typeof readCompactRevision>[0];
   readonly signal: AbortSignal;
 }
 

@@ -237,7 +237,8 @@ function priced(plan: CostedPlan, seen: Seen): OneLane {
   if (seen.extremes === undefined) return knownLane(servedBy, { keys, requests, scanned });
 
   const others = seen.extremes.map((known) => knownWork(plan, known));
-  const ofOthers = (name: 'keys' | 'scanned'): Figure[] => others.flatMap((other) => other[name] ?? []);
+  const ofOthers = (name: 'keys' | 'scanned'): Figure[] =>
+    others.flatMap((other) => other[name] ?? []);
   const anyKeys = widened(keys, ofOthers('keys'));
 
   // A page fetches at most twice the keys that it evaluates, and one limit more (rule P1).

@@ -125,6 +125,7 @@ function leaderText(
   const ranked = queries.flatMap((query) => {
     const figure = rankedFigure(laneOf(query), name);
     if (figure === undefined) return [];
+
     return {
       ...figure,
       query,

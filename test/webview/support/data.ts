@@ -464,7 +464,6 @@ const SUMMARY_IN_WORDS: ExplainedList['summary'] = {
     { is: 'exact', work: { servedBy: 'cache', keys: 0 } },
     { ran: 'neither', kind: PODS, got: { limit: 100 } },
   ),
-  heading: SUMMARY.heading,
   toTheEnd: [],
   answer: `${ANSWER}: it scans all pods and sends at most 100 objects.`,
   costs: SUMMARY.costs.map(({ payer, text }) => ({
@@ -484,10 +483,10 @@ export function explained({ query, measure, given, run }: ExplainParams): Explai
     summary: isKnown || run ? SUMMARY : SUMMARY_IN_WORDS,
     way: 'watchCache',
     versionFrom: { kind: 'assumed' },
-      exceptions: [
-        'the watch cache is turned off for this resource',
-        "the cache does not see etcd's current revision within 3 s",
-      ],
+    exceptions: [
+      'the watch cache is turned off for this resource',
+      "the cache does not see etcd's current revision within 3 s",
+    ],
     served: 'Most likely: From the watch cache, at most 100 objects; etcd reads no object.',
     notes: [],
     chains: [

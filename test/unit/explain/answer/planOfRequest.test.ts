@@ -11,7 +11,12 @@ import { laneLabels } from '#protocol/wording/planLabels';
 function summaryOf(version: string, request: Partial<ListRequest>, known: KnownObjects = {}) {
   const facts = gatherFacts([{ origin: { kind: 'context' }, version }]);
   const asked = explainRequestOf({ ...plainRequest('pods', '', 100n), toEnd: false, ...request });
-  return summarize({ explanation: explain(asked, facts), facts, asked, basis: { known, text: '' } });
+  return summarize({
+    explanation: explain(asked, facts),
+    facts,
+    asked,
+    basis: { known, text: '' },
+  });
 }
 
 function printed(drawingColumns: number, ...args: Parameters<typeof summaryOf>): string {
@@ -25,7 +30,13 @@ it.each<[string, Partial<ListRequest>, string, string, string]>([
   ['v1.30.2', { limit: 0n }, 'all Pods', 'all matches', 'all Pods from etcd'],
   ['v1.30.2', { labelSelector: 'a' }, 'up to all Pods', 'up to 100 Pods', 'until the page is full'],
   ['v1.32.0', { toEnd: true }, 'later pages', 'all matches', 'its later pages from etcd'],
-  ['v1.34.3', { toEnd: true }, '0 or later pages', 'all matches', 'otherwise it would read its later'],
+  [
+    'v1.34.3',
+    { toEnd: true },
+    '0 or later pages',
+    'all matches',
+    'otherwise it would read its later',
+  ],
 ])('says in words what %s reads for %o without counts', (version, request, keys, rows, said) => {
   const [lane] = laneLabels(summaryOf(version, request).plan!);
   expect(lane).toMatchObject({ keys, rows });
@@ -49,14 +60,21 @@ it('has no plan for a get or a prefix', () => {
 
 it('draws the plan in place of the answer, and keeps the seats and the origin of the version', () => {
   const text = printed(80, 'v1.34.3', {}, { keys: 5000 });
-  expect(text).toMatch(/^etcd ─+ 0 keys ─+> Your API server 1\.34 ─+> 100 Pods\n.* would scan 5,000/m);
+  expect(text).toMatch(
+    /^etcd ─+ 0 keys ─+> Your API server 1\.34 ─+> 100 Pods\n.* would scan 5,000/m,
+  );
   expect(text).toMatch(/^Flow control takes .*\nFor Kubernetes 1\.34\.3 \(from the context\)/m);
   expect(text).not.toContain('answers this list');
   expect(printed(60, 'v1.34.3', {}, { keys: 5000 })).toContain('answers this list');
 });
 
-it.each(['pods', 'secrets'])('guesses nothing about the later pages of %s in a pipe', (resource) => {
-  const text = printed(0, 'v1.34.3', { resource, toEnd: true }, { keys: 500 });
-  expect(text.replaceAll('\n', ' ')).toMatch(/changed in the last minutes, it would read no keys .*; otherwise it would read 400 keys/);
-  expect(text).not.toMatch(/^ {2}etcd /m);
-});
+it.each(['pods', 'secrets'])(
+  'guesses nothing about the later pages of %s in a pipe',
+  (resource) => {
+    const text = printed(0, 'v1.34.3', { resource, toEnd: true }, { keys: 500 });
+    expect(text.replaceAll('\n', ' ')).toMatch(
+      /changed in the last minutes, it would read no keys .*; otherwise it would read 400 keys/,
+    );
+    expect(text).not.toMatch(/^ {2}etcd /m);
+  },
+);

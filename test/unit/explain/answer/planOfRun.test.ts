@@ -105,12 +105,15 @@ describe('one page on a context', () => {
   it.each([
     ['v1.30.4', 5],
     ['v1.29.4', undefined],
-  ])("takes a namespace's Pods for the scan of %s only if it has their index", (version, scanned) => {
-    const request = { resourceVersion: '0', labelSelector: '' };
-    const workedOut = { why: 'anyRevision', ownRequests: [] } as const;
-    const { yours } = onContext({ version }, { request, workedOut, total: { continue: '' } });
-    expect(likelyOf(yours?.lane, 'scanned')).toBe(scanned);
-  });
+  ])(
+    "takes a namespace's Pods for the scan of %s only if it has their index",
+    (version, scanned) => {
+      const request = { resourceVersion: '0', labelSelector: '' };
+      const workedOut = { why: 'anyRevision', ownRequests: [] } as const;
+      const { yours } = onContext({ version }, { request, workedOut, total: { continue: '' } });
+      expect(likelyOf(yours?.lane, 'scanned')).toBe(scanned);
+    },
+  );
 
   it('says why the keys of Events are unknown, but needs no count to know that a cache reads none', () => {
     const workedOut = { why: 'failed', message: '403 Forbidden.', ownRequests: [] } as const;
@@ -156,7 +159,8 @@ describe("the server's counters", () => {
 
   it('name the likely causes if the cache served nothing, unless it need not have', () => {
     const total = { counts: { etcd, otherLists: 0 } };
-    const noteOf = (request: Partial<ListRequest>) => planTexts(onContext(V134, { request, total }))[1];
+    const noteOf = (request: Partial<ListRequest>) =>
+      planTexts(onContext(V134, { request, total }))[1];
     expect(noteOf({})).toContain('may be off, or etcd older than');
     expect(noteOf({ resource: 'events' })).toBeUndefined();
     expect(noteOf({ resourceVersion: '7', resourceVersionMatch: 'Exact' })).toBeUndefined();
