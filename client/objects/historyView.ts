@@ -12,6 +12,7 @@ import {
   mayReplay,
   replayQuestion,
   unsearchedText,
+  writerText,
 } from '#protocol/reports/history';
 import type { Change, History } from '#protocol/reports/history';
 import { MAX_SHOWN_CHANGES } from '#protocol/messages/historyParams';
@@ -176,7 +177,7 @@ function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
   const { revision, type, writer, time } = change;
   const label =
     `Revision ${revision} ${type} ${key === undefined ? change.key : fieldsText(change)}`.trim();
-  const description = cellText([writer, time].filter(Boolean).join(' · '));
+  const description = cellText([writer ?? writerText(change), time].filter(Boolean).join(' · '));
   return {
     label,
     description,

@@ -1,4 +1,5 @@
 /** Compares revisions of an object, and finds the writer in `managedFields`. It never returns a field's value. */
+import { parseJson } from '#common/input/parseJson';
 import { isObject, member } from '#engine/kube/decode/jsonText';
 import { withoutManagedFields } from '#engine/kube/print/managedFields';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
@@ -119,21 +120,47 @@ export function findWriter(
 }
 
 /**
- * The manager that alone owns each changed field. Undefined if the change removed something: whoever
+ * The only manager that owns all that changed. Undefined if the change removed something: whoever
  * did that leaves no trace, and the owner of what remains must not be blamed.
  */
-export function findOwner(
-  older: JsonObject,
-  newer: JsonObject,
-  changed: readonly Path[],
-): string | undefined {
-  if (hasRemoval(withoutManagedFields(older), newer)) return undefined;
+export function findOwner(older: JsonObject, newer: JsonObject): string | undefined {
+  const isSame = changedPaths(older, newer).length === 0;
+  if (isSame || hasRemoval(withoutManagedFields(older), newer)) return undefined;
+  return onlyName(managersOf(newer).filter(({ fields }) => ownsChanges(fields, older, newer, [])));
+}
 
-  const managers = managersOf(newer);
-  const [owner, ...others] = new Set(
-    changed.map((path) => onlyName(managers.filter(({ fields }) => owns(fields, path)))),
-  );
-  return others.length === 0 ? owner : undefined;
+/**
+ * Whether a field set includes every difference between two values. Unlike `owns`, it tells a list's
+ * items apart: an eviction adds a condition that nobody owns, beside those of the kubelet.
+ */
+function ownsChanges(fields: Value, older: Value, newer: Value, path: Path): boolean {
+  if (changedPaths(older, newer, path).length === 0) return true;
+  if (!isObject(fields)) return false;
+  if (Object.keys(fields).length === 0) return true;
+
+  if (isObject(newer)) {
+    return Object.entries(newer).every(([name, each]) =>
+      ownsChanges(member(fields, `f:${name}`), valueAt(older, name), each, [...path, name]),
+    );
+  }
+
+  const before = listAt(older);
+  const ownsItem = (item: JsonValue, at: number): boolean =>
+    ownsChanges(itemFields(fields, before[at], item), before[at], item, [...path, ITEM]);
+  return Array.isArray(newer) && listAt(newer).every(ownsItem);
+}
+
+/** The field set of a list's item. Undefined if the item has moved, since nobody owns the order. */
+function itemFields(fields: JsonObject, older: Value, newer: Value): Value {
+  const name = Object.keys(fields).find((each) => isKeyOf(each, newer));
+  if (name === undefined || (older !== undefined && !isKeyOf(name, older))) return undefined;
+  return fields[name];
+}
+
+/** Whether a name in a field set, such as `k:{"type":"Ready"}`, stands for this item. */
+function isKeyOf(name: string, item: Value): boolean {
+  const key = name.startsWith('k:') ? (parseJson(name.slice('k:'.length)) as Value) : undefined;
+  return isObject(key) && Object.entries(key).every(([field, is]) => valueAt(item, field) === is);
 }
 
 function hasRemoval(older: Value, newer: Value): boolean {

@@ -92,7 +92,7 @@ export function compareVersions(
 function compareShown(older: JsonObject, newer: JsonObject): FieldChange {
   const paths = changedPaths(older, newer);
   const write = findStatedWrite(older, newer);
-  const owner = write.writer === undefined ? findOwner(older, newer, paths) : undefined;
+  const owner = write.writer === undefined ? findOwner(older, newer) : undefined;
   return { fields: [...new Set(paths.map(pathText))], ...write, ...(owner && { owner }) };
 }
 

@@ -166,3 +166,14 @@ it('shows the history although its first row cannot take the focus', async () =>
   expect(treeView.reveal).toHaveBeenCalledOnce();
   expect(view.getChildren()).toHaveLength(1);
 });
+
+it("names a change's writer, or else the owner of its fields", async () => {
+  const change = { revision: '8', type: 'changed', key: '/a', fields: ['spec.heat'] };
+  const changes = [{ ...change, writer: 'tuner' }, { ...change, owner: 'tuner' }, change];
+  const request = vi.fn().mockResolvedValue({ ...history, changes });
+  const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  await view.show({ handle, resource: 'pods', key: '2f61' });
+  const rows = view.getChildren().slice(0, changes.length);
+  expect(rows.map(({ description }) => description)).toEqual(['tuner', 'owned by tuner', '']);
+});

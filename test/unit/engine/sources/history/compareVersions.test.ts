@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { compareVersions } from '#engine/sources/history/compareStates';
 
@@ -52,6 +52,35 @@ it.each([
 it('names the owner although another manager lost its entry', () => {
   const change = compare(kiln({ heat: [1] }, [HEAT, FAN]), kiln({ heat: [1, 2] }, [HEAT]));
   expect(change).toEqual({ fields: ['spec.heat'], owner: 'tuner' });
+});
+
+describe('in a list whose items have keys', () => {
+  const tray = (name: string, heat = 1) => ({ name, heat });
+  const owning = (manager: string, ...names: string[]) => {
+    const items = names.map((name) => [`k:{"name":"${name}"}`, { 'f:name': {}, 'f:heat': {} }]);
+    return entry(manager, { 'f:trays': Object.fromEntries(items) as object });
+  };
+  const ownerOf = (before: object[], after: object[], ...managers: object[]) =>
+    compare(kiln({ trays: before }, managers), kiln({ trays: after }, managers)).owner;
+  const [top, low] = [tray('top'), tray('low')];
+
+  it("names the changed item's owner, although another owns that field of another item", () => {
+    const managers = [owning('maker', 'top'), owning('tuner', 'low')];
+    expect(ownerOf([top, low], [top, tray('low', 2)], ...managers)).toBe('tuner');
+  });
+
+  it('names nobody for an item without an owner, as an eviction adds one to conditions', () => {
+    expect(ownerOf([top], [top, low], owning('maker', 'top'))).toBeUndefined();
+    expect(ownerOf([top, low], [top, tray('low', 2)], owning('maker', 'top'))).toBeUndefined();
+  });
+
+  it('names nobody for a new order', () => {
+    expect(ownerOf([top, low], [low, top], owning('maker', 'top', 'low'))).toBeUndefined();
+  });
+
+  it('names nobody if the key is damaged', () => {
+    expect(ownerOf([top], [tray('top', 2)], owning('maker', '"top'))).toBeUndefined();
+  });
 });
 
 it('ignores the version in which the object is stored', () => {
