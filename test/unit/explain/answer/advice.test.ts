@@ -216,6 +216,15 @@ describe('a URL with a limit', () => {
     expect(laterText('1.30', { keys: 4000 })).toBeUndefined();
   });
 
+  it('gets no figure for more later pages than we simulate', () => {
+    const text = laterText('1.32', { keys: 100_000 }, 'pods?limit=2');
+    expect(text).toBe('Later pages come from etcd.');
+  });
+
+  it('says nothing of its later pages if the version is only assumed', () => {
+    expect(laterText('')).toBeUndefined();
+  });
+
   it('has no later pages if its limit holds all matches', () => {
     expect(laterText('1.32', known, ONE_NODE.replace('20', '100'))).toBeUndefined();
   });
