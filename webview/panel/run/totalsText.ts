@@ -1,15 +1,25 @@
-/** The texts about a run's rows and our own reads. */
-import { counted, thousands } from '#common/text/numbers';
+/** The texts about a run's progress, its rows and our own reads. */
+import { arrivingText } from '#common/text/arrivingText';
+import { bytesText, counted, thousands } from '#common/text/numbers';
 import { rowCountText } from '#common/text/rows';
 import { joined } from '#common/text/sentences';
 import { countingReadsText } from '#protocol/costs/etcdCost';
 import { notCountedText } from '#protocol/costs/listCost';
 import { hasSkipped } from '#protocol/costs/served';
 import { amountOf } from '#protocol/wording/planFigures';
-import { isRunning, ownReadsOf, type Run } from './run';
+import { arrivingIn, isRunning, ownReadsOf, progressOf, type Run } from './run';
 import { kindOf } from './runPlan';
 
 export const countingText = 'Counting objects…';
+
+/** Shows that a running list is alive: its seconds, and the bytes that no lane has. */
+export function progressText(run: Run, seconds: number): string {
+  const running = seconds > 0 ? `running for ${thousands(seconds)} s` : 'so far';
+  const received = run.served ? bytesText(progressOf(run).bytes) : '';
+  const arriving = arrivingIn(run);
+  const bytes = arriving?.expected === undefined ? received : arrivingText(arriving);
+  return joined([bytes, run.phase === 'stopping' ? 'stopping' : running]);
+}
 
 /** Names the extra reads, such as samples and counts, that the run's shown cost leaves out; empty if none. */
 export function ownReadsText(run: Run): string {

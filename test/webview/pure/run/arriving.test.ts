@@ -10,7 +10,7 @@ import {
 } from '../../../../webview/panel/run/requestColumns';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterEvents, afterRefusal } from '../../../../webview/panel/run/runEvents';
-import { planOfRun } from '../../../../webview/panel/run/runPlan';
+import { progressText } from '../../../../webview/panel/run/totalsText';
 import { planText } from '#test/planText';
 import { announcement } from '../../../../webview/panel/views/run/live';
 import { started } from '../../support/served';
@@ -47,6 +47,7 @@ const cellTexts = <R>({ columns }: RequestTable<R>, request: R): string[] =>
 
 it('shows how much of a page is here', () => {
   expect(planText(fromEtcd)).toBe('0 keys · 1 request · 6.2 MB → 0 pods · so far…');
+  expect(progressText(fromEtcd, 3)).toBe('receiving 6.2 of 17.0 MB · running for 3 s');
   expect(cellTexts(etcdTable, fromEtcd.requests[0]!)).toContain('6.2 MB');
   expect(announcement(fromEtcd)).toBe(
     '1 request, receiving 6.2 of 17.0 MB, 0 keys fetched, 0 rows so far.',
@@ -61,7 +62,7 @@ it('adds the bytes of earlier pages', () => {
 });
 
 it('shows only the bytes received if the size is unknown', () => {
-  expect(planOfRun(served).got.bytes).toBe(received);
+  expect(progressText(served, 0)).toBe('6.2 MB · so far');
   expect(cellTexts(apiServerTable, served.pages[0]!)).toEqual(['1', '100', '…', '6.2 MB', '…', '']);
   const waiting = { ...started(1), ended: false };
   expect(cellTexts(apiServerTable, waiting)).toEqual(['1', '100', '…', '…', '…', '']);

@@ -1,12 +1,15 @@
 /** What becomes of the shown run when the connection changes. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
+import { workOutAgain } from '../../../../webview/panel/run/workOut';
 import { savedState } from '../../../../webview/panel/savedState';
 import { initialState, reduce, type Message } from '../../../../webview/panel/state';
+import type { Store } from '../../../../webview/panel/store';
 import * as data from '../../support/data';
-import { onContext, servedDone } from '../../support/served';
+import { firstPageCost, onContext, servedDone } from '../../support/served';
 
 const after = (state: PanelState, ...messages: Message[]): PanelState =>
   messages.reduce(reduce, state);
@@ -30,6 +33,27 @@ it('keeps the run while nothing is connected, and after a reconnect', () => {
   const state = after(listed, status({ state: 'disconnected' }), status(again));
   expect(state.run).toBe(listed.run);
 });
+
+it.each<[string, ConnectionStatus, number]>([
+  ['is open', onContext('prod'), 1],
+  ['is closed', { state: 'disconnected' }, 0],
+  ['was replaced', Object.assign(onContext('prod'), { connectionNumber: 7 }), 0],
+])(
+  'works out the plan for a new setting only while its connection is open: it %s',
+  (_, next, calls) => {
+    const state = after(
+      listed,
+      { type: 'etcdCost', listId: 'l', etcdCost: firstPageCost },
+      status(next),
+    );
+    const call = vi.fn(() => Promise.resolve(firstPageCost));
+    workOutAgain(
+      { state, dispatch: vi.fn() } as unknown as Store,
+      { call } as unknown as PanelClient,
+    );
+    expect(call).toHaveBeenCalledTimes(calls);
+  },
+);
 
 it('keeps the pinned run after a switch', () => {
   const state = after(listed, { type: 'pin', isOn: true }, status(onContext('staging')));

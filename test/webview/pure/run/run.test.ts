@@ -234,6 +234,13 @@ describe('a sample before a list without a limit', () => {
   });
 });
 
+it('counts the last page of our own run, which has no token', () => {
+  const first = afterDone(fresh(), 'a', data.done());
+  const next = { listId: 'b', continueToken: 'eyJ2', follow: false, cause: 'nextPage' } as const;
+  const last = data.done({ total: data.total({ continue: '' }) });
+  expect(planText(afterDone(continuedRun(first, next), 'b', last))).toContain(' · 2 pages · ');
+});
+
 it('shows the figures of a stopped past run, and no failure', () => {
   const failure = { code: 'cancelled', sentence: 'Stopped.' } as const;
   const past = pastRun({ ...data.history[0]!, failure });

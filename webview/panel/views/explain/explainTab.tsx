@@ -21,9 +21,10 @@ export function ExplainTab(view: ViewProps): VNode {
   const { state, controller } = view;
   const { tab, run, explain, whyPresses } = state;
   const { answer, failure, given, givenBy } = explain;
-  const explainsRun = run !== null && !hidesRun(state) && !explain.inLog;
-  const why = explainsRun && tab === 'explain' ? whyRun(run) : '';
-  const isDrawnAbove = explainsRun && tab === 'explain' && hasServerInRun(state);
+  const isOpen = tab === 'explain';
+  const explainsRun = isOpen && run !== null && !hidesRun(state) && !explain.inLog;
+  const why = explainsRun ? whyRun(run) : '';
+  const isDrawnAbove = explainsRun && hasServerInRun(state);
   const { summary, versionFrom, notes = [], chains = [], alternatives = [] } = answer ?? {};
   const estimate = useRef<HTMLDetailsElement>(null);
 
@@ -31,10 +32,12 @@ export function ExplainTab(view: ViewProps): VNode {
   useLayoutEffect(() => {
     if (estimate.current && givenBy === 'user') estimate.current.open = true;
   }, [given]);
+
+  // The first answer brings the cheaper ways, which push the reason down.
   useLayoutEffect(() => {
     if (whyPresses > 0) document.getElementById('why-run')?.scrollIntoView({ block: 'nearest' });
-  }, [whyPresses]);
-  const verdict = answer && verdictOf(answer, isDrawnAbove, view);
+  }, [whyPresses, answer === null]);
+  const verdict = isOpen && answer && verdictOf(answer, isDrawnAbove, view);
   return (
     <div class="explain-tab">
       {!explainsRun && (
@@ -46,13 +49,13 @@ export function ExplainTab(view: ViewProps): VNode {
       {summary && <CheaperWays {...view} summary={summary} />}
       {why !== '' && (
         <div class="explain-why" id="why-run">
-          <h3>Why it costs this much</h3>
+          <h2>Why it costs this much</h2>
           <p>{why}</p>
         </div>
       )}
       {explainsRun && verdict && (
         <div class="explain-verdict">
-          <h3>Your API server</h3>
+          <h2>Your API server</h2>
           {verdict}
         </div>
       )}
@@ -70,7 +73,7 @@ export function ExplainTab(view: ViewProps): VNode {
       <details class="explain-fold" ref={estimate}>
         <summary>Estimate for another size, and the API server's steps</summary>
         <EstimateView {...view} />
-        <h3>The request</h3>
+        <h2>The request</h2>
         <p class="quiet">{answer?.request}</p>
         <p>
           {answer?.served}
@@ -96,7 +99,7 @@ function fromLog({ inLog, answer }: ExplainState): VNode | null {
   const failed = failure === undefined ? '' : `, and ${pronoun} failed`;
   return (
     <>
-      <h2>{`From the audit log: ${cellText(caller)} sent ${sent}${failed}`}</h2>
+      <h2 class="from-log">{`From the audit log: ${cellText(caller)} sent ${sent}${failed}`}</h2>
       {failure !== undefined && (
         <p>{`The client got ${cellText(failure)}. What follows is for a request that succeeds.`}</p>
       )}
@@ -169,11 +172,11 @@ function detailsFold(answer: ExplainedList | null, isDrawnAbove: boolean): VNode
       {cases !== '' && <p>{cases}</p>}
       {hasFigures && <p class="quiet">{basis}</p>}
       {hasFigures && answer && <FiguresTable {...answer.summary} hasOwnRow={!isDrawnAbove} />}
-      <h3 hidden={toTheEnd.length === 0}>Later pages</h3>
+      <h2 hidden={toTheEnd.length === 0}>Later pages</h2>
       {toTheEnd.map((text) => (
         <p>{text}</p>
       ))}
-      <h3 hidden={exceptions.length === 0}>When it reads etcd</h3>
+      <h2 hidden={exceptions.length === 0}>When it reads etcd</h2>
       <ul hidden={exceptions.length === 0}>
         {exceptions.map((text) => (
           <li>{`If ${text}.`}</li>
@@ -187,7 +190,7 @@ function detailsFold(answer: ExplainedList | null, isDrawnAbove: boolean): VNode
 function chainOf({ title, steps, end }: Chain): VNode {
   return (
     <section class="chain" aria-label={title}>
-      <h3>{title}</h3>
+      <h2>{title}</h2>
       <ol class="chain-steps">
         {steps.map(({ rule, source, text, otherwise }) => (
           <li>
@@ -213,7 +216,7 @@ function chainOf({ title, steps, end }: Chain): VNode {
 function alternativesOf(alternatives: ExplainedList['alternatives']): VNode {
   return (
     <section class="chain" aria-label="Alternatives">
-      <h3>Alternatives</h3>
+      <h2>Alternatives</h2>
       <dl class="alternatives">
         {alternatives.flatMap(({ title, served, meaning }) => [
           <dt>{`${title}: served ${served}`}</dt>,

@@ -67,7 +67,7 @@ export function CheaperWays({ state, controller, summary }: SummaryProps): VNode
 
   return (
     <section class="cheaper" aria-label="Cheaper ways" tabIndex={-1} ref={box}>
-      <h3 hidden={cheaper.length === 0 && !noSaving}>Cheaper</h3>
+      <h2 hidden={cheaper.length === 0 && !noSaving}>Cheaper</h2>
       {noSaving && <p>{noSaving}</p>}
       <ul hidden={cheaper.length === 0}>{cheaper.map(row)}</ul>
       <button type="button" class="link" onClick={() => controller.send('openCheaperGuide', null)}>

@@ -1,16 +1,14 @@
 /** The plan of the shown run, with its note. It grows while the list runs. */
 import type { VNode } from 'preact';
-import { arrivingText } from '#common/text/arrivingText';
-import { bytesText, thousands } from '#common/text/numbers';
-import { joined } from '#common/text/sentences';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import { isServed } from '#protocol/costs/served';
 import { planNote } from '#protocol/wording/planSentences';
 import { otherListsText, uncountedText } from '#protocol/wording/servedText';
 import type { PanelState } from '../../panelState';
-import { arrivingIn, isElsewhere, isRunning, progressOf, type Run } from '../../run/run';
+import { isElsewhere, isRunning, type Run } from '../../run/run';
 import { useRunningSeconds } from '../../run/runningSeconds';
 import { planOfRun } from '../../run/runPlan';
+import { progressText } from '../../run/totalsText';
 import { ProgressRing } from '../../toolkit';
 import { focusById, type ViewProps } from '../view';
 import { PlanView } from './planView';
@@ -50,16 +48,10 @@ export function RunPlanView({ run, ...view }: ViewProps & { readonly run: Run })
   );
 }
 
-/** Shows that the list is alive: the seconds, and the bytes that no lane has. */
 function Progress({ run }: { readonly run: Run }): VNode {
-  const seconds = useRunningSeconds(run);
-  const running = seconds > 0 ? `running for ${thousands(seconds)} s` : 'so far';
-  const received = run.served ? bytesText(progressOf(run).bytes) : '';
-  const arriving = arrivingIn(run);
-  const bytes = arriving?.expected === undefined ? received : arrivingText(arriving);
   return (
     <>
-      {joined([bytes, run.phase === 'stopping' ? 'stopping' : running])}
+      {progressText(run, useRunningSeconds(run))}
       <ProgressRing />
     </>
   );
