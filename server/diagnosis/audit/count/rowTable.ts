@@ -35,6 +35,8 @@ export interface TallySender extends Pick<Caller, 'user' | 'agent'> {
   lastGroups: string;
   /** As `NAMESPACE/NAME`; empty if the last request named no Pod. */
   lastPod: string;
+  /** Its first Pods by name, which saves building `lastPod` for each request. */
+  pods: Map<string, string> | undefined;
 }
 
 /** The sum of the rows that were dropped. */
@@ -86,11 +88,8 @@ export class RowTable {
 
   /** Notes the Pod of a sender's request. Its namespace is that of the service account. */
   setPod(sender: TallySender, name: string | undefined): void {
-    if (name === undefined) sender.lastPod = '';
-    else if (!sender.lastPod.endsWith(name) || sender.lastPod.at(-name.length - 1) !== '/') {
-      sender.lastPod = flatKey(namespaceOfAccount(sender.user), name);
-      this.names.add(sender.program.pods, sender.lastPod, MAX_PODS);
-    }
+    sender.lastPod =
+      name === undefined ? '' : (sender.pods?.get(name) ?? this.addPod(sender, name));
   }
 
   /** Finds the row of a program and shape; undefined if there is none yet. */
@@ -177,11 +176,21 @@ export class RowTable {
       lastAddress: '',
       lastGroups: '',
       lastPod: '',
+      pods: undefined,
     };
     const byUser = this.senders.get(userAgent) ?? new Map<string, TallySender>();
     this.senders.set(userAgent, byUser.set(user, sender));
     this.senderCount++;
     return sender;
+  }
+
+  private addPod(sender: TallySender, name: string): string {
+    const pod = flatKey(namespaceOfAccount(sender.user), name);
+    if (sender.program.pods.size >= MAX_PODS) return pod;
+
+    this.names.add(sender.program.pods, pod, MAX_PODS);
+    if (sender.program.pods.has(pod)) (sender.pods ??= new Map()).set(copied(name), pod);
+    return pod;
   }
 
   private addProgram({ program: name, account }: Caller): Program {

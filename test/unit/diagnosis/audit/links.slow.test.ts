@@ -233,6 +233,13 @@ describe('workloads that share an account and a user agent', () => {
     expect(finding?.workload).toBeUndefined();
   });
 
+  it('are told apart by their answers if only one is refused', async () => {
+    const served = inPod(innocent.more!.pod!, '10.0.0.1', { every: 1, ms: 5 });
+    const refused = { ...guilty, ms: 1, more: { ...guilty.more, code: 429 } };
+    const { findings } = await calmReportOn([served, refused]);
+    expect(findings[0]).toMatchObject({ kind: 'throttled', workload: 'mill/placer' });
+  });
+
   it('leave the title of a caller with one workload alone', async () => {
     const [finding] = (await calmReportOn([guilty])).findings;
     expect([finding?.workload, finding?.title.startsWith(finding.caller)]).toEqual([

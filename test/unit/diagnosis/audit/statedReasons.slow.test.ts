@@ -146,6 +146,18 @@ it('names a client first whose lists began when etcd timed out, and etcd after i
   expect(findings).toMatchObject([{ program: 'hog' }, { reason: 'etcd-timeout' }]);
 });
 
+it("does not put etcd's timeouts down to lists that the watch cache serves", async () => {
+  const { findings } = await audit([
+    ...calm,
+    ...ofTwo(`create ${MAPS}`, { code: 500, ms: 7000, message: 'etcdserver: request timed out' }),
+    ...repeated('hog list /api/v1/pods?resourceVersion=0', { ms: 4000 }),
+  ]);
+  expect(findings).toMatchObject([
+    { reason: 'etcd-timeout' },
+    { program: 'hog', severity: 'warning' },
+  ]);
+});
+
 describe('a client that repeats a refused request is the program', () => {
   it.each<[string, string, Answer]>([
     ['quota', `create ${MAPS}`, { code: 403, message: 'is forbidden: exceeded quota: small, …' }],
