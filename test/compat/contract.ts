@@ -299,7 +299,7 @@ export const baseLint: Shape = {
   base: {
     ...each('string', 'revision commit'),
     compared: 'number',
-    notCompared: [each('string', 'file reason')],
+    notCompared: [{ ...each('string', 'file reason'), mayHaveChanged: 'boolean' }],
   },
 };
 

@@ -4,7 +4,7 @@ import { codeFrame, positionText } from '#cli/terminal/codeFrame';
 import { StoppedError } from '#cli/exit';
 import { editDistance, nearest } from '#common/input/nearest';
 import { parseDuration, parseSize } from '#cli/args/quantities';
-import { describeError } from '#cli/errors/describeError';
+import { describeError, reportError } from '#cli/errors/describeError';
 import { continueCommand } from '#cli/terminal/shell';
 import { parseArgs } from '#cli/args/parse';
 import { shellWord } from '#common/shell/shellWord';
@@ -258,6 +258,12 @@ describe('describeError', () => {
     expect(describeError(new StoreError({ code: 'undecodable', message: 'bad', key })).text).toBe(
       '/registry/pods/web/a cannot be read: bad; use --skip-unreadable to skip such objects',
     );
+  });
+
+  it('is not reported as an empty line for a closed pipe', () => {
+    const { context, notes } = keptContext();
+    expect(reportError(new StoppedError('pipe'), context)).toBe(0);
+    expect(notes).toEqual([]);
   });
 
   it('prints nothing for a closed pipe, and sets the exit code of each signal', () => {
