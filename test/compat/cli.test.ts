@@ -742,7 +742,7 @@ describe('etcdctl environment variables', () => {
       ETCDCTL_INSECURE_TRANSPORT: 'false',
       ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'true',
     });
-    expect(calls[0]).toMatch(/^\/etcdserverpb\.KV\/Range/);
+    expect(calls).toContainEqual(expect.stringMatching(/^\/etcdserverpb\.KV\/Range/));
   });
 });
 

@@ -63,3 +63,17 @@ it.each([
   const note = await noteOf([...times(5, 0), body], ['-nshop'], kind);
   expect(note?.replace(/^1 of 6 objects holds .*MB\)/, '')).toBe(end);
 });
+
+it('is what explain points to if its sample may have missed large objects', async () => {
+  const objects = times(40, 1).map((body, i) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: `run-${i}`, namespace: 'shop' },
+    ...body,
+  }));
+  const { kubeconfig } = await startFakeCluster(objects);
+  const { stdout } = await runCommand(['explain', 'list cm -n shop', `--kubeconfig=${kubeconfig}`]);
+  expect(stdout.replaceAll('\n', ' ')).toContain(
+    'unknown: to measure it, list them with "etcd-list get -o table".',
+  );
+});

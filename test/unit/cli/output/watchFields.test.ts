@@ -125,6 +125,11 @@ it.each([
   expect((await watch(await startContext(), flags, terminals)).lines).toEqual(expected);
 });
 
+it('prints no line for a deletion', async () => {
+  const deletion = { ...CHANGES[0], type: 'DELETED' };
+  expect((await watch(await startContext([[FIRST]], [[deletion, LAST]]), [])).lines).toEqual([]);
+});
+
 it('prints no line for a value that is no object', async () => {
   const put = (key: string, value: string): unknown => etcd.store.put(utf8(key), utf8(value));
   const etcd = await startDemoEtcd({
