@@ -4,6 +4,7 @@ import { marginText, shareText } from '#common/text/figures';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
 import { elideMiddle } from '#common/text/shorten';
+import { textWidth } from '#common/text/width';
 import { isPrefix } from '#engine/lists/request';
 import {
   totalOf,
@@ -237,6 +238,16 @@ function objectName({ key, resource, namespace, name }: UsedKey): string {
 const detail = (text: string | undefined): string | undefined =>
   text && elideMiddle(text, DETAIL_WIDTH);
 
+/** Names all fields if they fit, or else the first. A cut through the list would join two names into one. */
+function changedFieldsText(fields: readonly string[]): string {
+  const [first = 'nothing', ...others] = fields;
+  const all = [first, ...others].join(', ');
+  if (textWidth(all) <= DETAIL_WIDTH) return all;
+
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  return elideMiddle(first, DETAIL_WIDTH - more.length) + more;
+}
+
 /** The tables of objects. Each has at most `rows` rows, of at least `minBytes`. */
 export function objectTables(
   usage: EtcdUsage,
@@ -258,7 +269,7 @@ export function objectTables(
           numberColumn('Writes', ({ writes }) => measured(writes, thousands)),
           numberColumn('History', ({ bytes }) => historyCell(bytes, usage)),
           textColumn('Writer', ({ writer }) => detail(writer)),
-          textColumn('Changes', ({ fields }) => detail(fields && (fields.join(', ') || 'nothing'))),
+          textColumn('Changes', ({ fields }) => fields && changedFieldsText(fields)),
         ],
       },
     ),

@@ -72,6 +72,21 @@ it('shows the most rewritten objects once with --verbose, however small they are
   expect(titles(3, true)).toEqual(titles(undefined, true));
 });
 
+it.each([
+  [[], 'nothing'],
+  [['spec.replicas', 'status.replicas'], 'spec.replicas, status.replicas'],
+  [['status.conditions', 'status.replicas', 'spec.paused'], 'status.conditions and 2 more'],
+  [['metadata.annotations.example.com/last-seen'], 'metadata.anno…ions.example.com/last-seen'],
+])('never joins parts of two changed fields: %j', (fields, text) => {
+  const object = { resource: 'pods', namespace: 'a', name: 'b', key: '/registry/pods/a/b', fields };
+  const mostRewritten = [{ ...object, writes: 9, bytes: 900, isDeleted: false, isOutside: false }];
+  const { tables } = etcdReport(etcdUsage([resourceUsage('pods', 4e7)], { mostRewritten }), {
+    top: 3,
+  });
+  const table = tables.find(({ title }) => title === 'Most rewritten objects');
+  expect(table?.rows[0]?.cells.at(-1)?.text).toBe(text);
+});
+
 it("names a snapshot's revision and the time of its newest write on the page", () => {
   const snapshot = { hasChecksum: true, isDataFile: false };
   const backup = { snapshot, revision: '12345', writeTime: Date.parse('2026-03-04T05:06:07Z') };
