@@ -203,15 +203,13 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await crop(code, 'query-file', [tabs(code), panel.tab('Results')]);
   });
 
-  it('shows the panel with a list, and with an invalid token', async () => {
+  it('shows a list's token, and an invalid one', async () => {
     const code = workbench();
     const panel = await ListPanel.open(code);
     await code.palette('View: Close Editors in Other Groups');
     await resize(code, 900, 700);
     await panel.grid.getByRole('columnheader', { name: 'STATUS' }).waitFor();
     await panel.run();
-    await code.page.mouse.move(0, 0);
-    await crop(code, 'panel', [editors(code), statusBar(code)]);
     await resize(code, 1000);
     await panel.tab('Token').click();
     await panel.frame.getByText('Still valid on demo when checked').waitFor();
@@ -255,7 +253,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await crop(code, 'audit', [tabs(code), page.getByText('in steps of 30 s').first()], 6);
   });
 
-  it('shows a list that is still running', async () => {
+  it('shows a list's plan, and a list that is still running', async () => {
     const code = workbench();
     const etcd = await startDemoEtcd({ logCalls: false });
     onTestFinished(() => etcd.stop());
@@ -263,12 +261,19 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     const proxy = await startFaultProxy(etcd.endpoint);
     onTestFinished(() => proxy.close());
     const connections = [{ name: 'test', endpoints: [proxy.endpoint] }];
-    code.server.changeSettings({ 'etcdList.connections': connections });
+    code.server.changeSettings({
+      'etcdList.connections': connections,
+      'etcdList.kubernetesVersion': '1.34',
+    });
     await code.palette('View: Close All Editors');
-    await resize(code, 900);
+    await resize(code, 900, 700);
     const panel = await ListPanel.open(code);
     await panel.connect('test');
     await panel.run({ resource: 'pods', namespace: '', labels: 'app=nginx' });
+    await expect.poll(() => panel.totals.innerText()).toMatch(/would scan\s20,000/);
+    await code.page.mouse.move(0, 0);
+    await crop(code, 'panel', [editors(code), statusBar(code)]);
+
     proxy.slow(4_000_000);
     await panel.button('Run').click();
     await panel.footerSays(/^(31|63) rows so far/);
@@ -276,7 +281,10 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await crop(code, 'live', [tabs(code), panel.tab('Results')]);
     await panel.untilEnded(() => proxy.heal());
     await code.palette('etcd LIST: Disconnect');
-    code.server.changeSettings({ 'etcdList.connections': undefined });
+    code.server.changeSettings({
+      'etcdList.connections': undefined,
+      'etcdList.kubernetesVersion': undefined,
+    });
   });
 
   it('shows what fills etcd', async () => {
