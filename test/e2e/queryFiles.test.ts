@@ -110,7 +110,7 @@ describeVSCode(
       const { frame } = await ListPanel.find(code);
       const tab = frame.getByRole('tabpanel', { name: 'Explain' });
       // The earlier explanation of this query had no run to take these keys from.
-      await expect.poll(() => tab.textContent()).toMatch(/reads ~[\d,]+ keys from etcd/);
+      await expect.poll(() => tab.textContent()).toMatch(/would read [^;]*\d keys from etcd/);
       expect(await tab.textContent()).toContain('labels app=nginx');
       await code.screenshot('leader explained');
     });
