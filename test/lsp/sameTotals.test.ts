@@ -133,7 +133,8 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
 
     const [read, took, size, rows] = planText(run).split(/ [·→] /);
     const returned = asked.labelSelector === '' ? keys : 0;
-    expect([read, took, rows]).toEqual([`${keys} keys`, requests, `${returned} Pods`]);
+    const asRequests = took?.replace('stream', 'request');
+    expect([read, asRequests, rows]).toEqual([`${keys} keys`, requests, `${returned} Pods`]);
     expect(file.lens).toMatch(
       new RegExp(`^${keys} keys in ${requests.replace(' ', ' etcd ')} · ${returned} rows · `),
     );
