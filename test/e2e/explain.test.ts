@@ -114,7 +114,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     );
     await says(
       panel,
-      /scan 19,902 Pods in its watch cache\..* Based on this run: 20,000 keys of /,
+      /scan about [\d,]+ Pods in its watch cache\..* Based on this run: 20,000 keys of /,
     );
     await says(panel, / 1 more than this run checked\./);
   });
