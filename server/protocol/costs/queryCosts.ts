@@ -20,8 +20,11 @@ export interface QueryCostRow {
   readonly state: 'done' | 'running' | 'failed' | 'stopped' | 'skipped' | 'not run';
 }
 
+/** What every table of a file's lists knows about a row. */
+type FileRow = Pick<QueryCostRow, 'line' | 'resource'>;
+
 /** The resource without its API group. A key prefix stays whole. */
-export function resourceText({ resource = UNKNOWN }: QueryCostRow): string {
+export function resourceText({ resource = UNKNOWN }: FileRow): string {
   return cellText(resource.includes('/') ? resource : resource.replace(/\..*/, ''));
 }
 
@@ -48,22 +51,36 @@ function bytesOf(query: QueryCostRow): number | undefined {
 const BAR_WIDTH = 6;
 const MAX_RESOURCE_LENGTH = 16;
 
-interface Column {
+export interface Column<Row = QueryCostRow> {
   readonly header: string;
-  readonly cell: (query: QueryCostRow) => string;
+  readonly cell: (row: Row) => string;
   readonly isText?: boolean;
 }
+
+export const FIRST_COLUMNS: readonly Column<FileRow>[] = [
+  { header: 'LINE', cell: ({ line }) => String(line) },
+  {
+    header: 'RESOURCE',
+    cell: (row) => truncate(resourceText(row), MAX_RESOURCE_LENGTH),
+    isText: true,
+  },
+];
+
+export const FIGURE_MARKS = `~ estimated · ${UNKNOWN} no figure`;
 
 function figureColumn(header: string, laneOf: LaneOf, name: FigureName): Column {
   return { header, cell: (query) => rankedFigure(laneOf(query), name)?.text ?? UNKNOWN };
 }
 
 /** Scans have a lighter bar, since a key from etcd costs far more than a scanned object. */
-function barColumn(queries: readonly QueryCostRow[], laneOf: LaneOf, name: FigureName): Column {
-  const figureOf = (query: QueryCostRow): number => rankedFigure(laneOf(query), name)?.value ?? 0;
-  const most = Math.max(1, ...queries.map(figureOf));
-  const cell = (query: QueryCostRow): string => {
-    const bar = barText(figureOf(query) / most, BAR_WIDTH);
+export function barColumn<Row>(
+  rows: readonly Row[],
+  figureOf: (row: Row) => number | undefined,
+  name: FigureName,
+): Column<Row> {
+  const most = rows.reduce((largest, row) => Math.max(largest, figureOf(row) ?? 0), 1);
+  const cell = (row: Row): string => {
+    const bar = barText((figureOf(row) ?? 0) / most, BAR_WIDTH);
     return name === 'scanned' ? bar.replaceAll('█', '░') : bar;
   };
 
@@ -78,13 +95,11 @@ function columnsOf(queries: readonly QueryCostRow[]): Column[] {
   const ranked = hasServer ? newestLane : ownLane;
   const withBar = (header: string, laneOf: LaneOf, name: FigureName): Column[] => [
     figureColumn(header, laneOf, name),
-    barColumn(queries, laneOf, name),
+    barColumn(queries, (query) => rankedFigure(laneOf(query), name)?.value, name),
   ];
-  const resource = (query: QueryCostRow) => truncate(resourceText(query), MAX_RESOURCE_LENGTH);
 
   const columns: Column[] = [
-    { header: 'LINE', cell: ({ line }) => String(line) },
-    { header: 'RESOURCE', cell: resource, isText: true },
+    ...FIRST_COLUMNS,
     { header: 'STATE', cell: ({ state }) => (areAllDone ? '' : state), isText: true },
     ...withBar('KEYS', ranked, 'keys'),
     ...withBar('SCANNED', ranked, 'scanned'),
@@ -104,10 +119,9 @@ const FORM_NAMES = { metadata: 'metadata', table: 'tables', objects: 'whole obje
 /** Says whose figures the columns with these headers have. */
 function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]): string[] {
   const has = (header: string): boolean => headers.includes(header);
-  const marks = `~ estimated · ${UNKNOWN} no figure`;
   if (!queries.some(({ plan }) => plan?.yours)) {
     const ofEtcd = note(['KEYS', 'REQUESTS'].filter(has).join(' and '), 'etcd');
-    return [joined([ofEtcd, has('SCANNED') ? 'SCANNED: watch cache' : '']), marks];
+    return [joined([ofEtcd, has('SCANNED') ? 'SCANNED: watch cache' : '']), FIGURE_MARKS];
   }
 
   const versions = queries.flatMap(({ plan }) => versionRangesOf(plan?.yours?.lane)).at(-1);
@@ -122,26 +136,37 @@ function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]):
   if (hasRun) {
     const ours = ['REQUESTS', 'BYTES'].filter(has).join(' and ');
     const keys = has('THIS RUN') ? 'keys (THIS RUN)' : '';
-    return [ofServer, note('Our run on etcd', [keys, ours].filter(Boolean).join(', ')), marks];
+    return [
+      ofServer,
+      note('Our run on etcd', [keys, ours].filter(Boolean).join(', ')),
+      FIGURE_MARKS,
+    ];
   }
 
   const sent = queries.filter((query) => bytesOf(query) !== undefined);
   const forms = new Set(sent.map(({ plan }) => FORM_NAMES[plan?.got.form ?? 'objects']));
   const ofBytes = has('BYTES') ? `BYTES: ${[...forms].join(' or ')}, as JSON` : '';
-  return [ofServer, joined([ofBytes, marks])];
+  return [ofServer, joined([ofBytes, FIGURE_MARKS])];
 }
 
 /** A part of the legend. Empty if the table has none of its columns. */
 const note = (subject: string, text: string): string => subject && text && `${subject}: ${text}`;
 
-/** Returns the header, one line for each query, and the legend. Drops the columns without any figure. */
-export function queryCostTable(queries: readonly QueryCostRow[]): string[] {
-  const isFilled = ({ cell }: Column): boolean =>
-    queries.some((query) => cell(query) !== '' && cell(query) !== UNKNOWN);
-  const columns = columnsOf(queries).filter(isFilled);
+/** Returns the header, one line for each row, and the legend. Drops the columns without any figure. */
+export function costTable<Row>(
+  rows: readonly Row[],
+  all: readonly Column<Row>[],
+  legendFor: (headers: readonly string[]) => string[],
+): string[] {
+  const isFilled = ({ cell }: Column<Row>): boolean =>
+    rows.some((row) => cell(row) !== '' && cell(row) !== UNKNOWN);
+  const columns = all.filter(isFilled);
   const headers = columns.map(({ header }) => header);
-  const lines = queries.map((query) => columns.map(({ cell }) => cell(query)));
+  const lines = rows.map((row) => columns.map(({ cell }) => cell(row)));
   const isRight = (index: number): boolean => columns[index]?.isText !== true;
-  const legend = legendOf(queries, headers).filter((line) => line !== '');
+  const legend = legendFor(headers).filter((line) => line !== '');
   return [...alignTable([headers, ...lines], { isRight, gap: 2 }), ...legend];
 }
+
+export const queryCostTable = (queries: readonly QueryCostRow[]): string[] =>
+  costTable(queries, columnsOf(queries), (headers) => legendOf(queries, headers));

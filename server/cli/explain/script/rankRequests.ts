@@ -47,6 +47,7 @@ export const hasUnknownSelector = ({ labelSelector, fieldSelector }: ExplainRequ
 
 export interface RankedRequest {
   readonly request: PricedRequest;
+  readonly line: number;
   readonly resource: string;
   readonly range: ListRange | undefined;
   /** `either` depends on the version, or on whether the watch cache still has the first page's revision. */
@@ -78,20 +79,20 @@ function priceRequest(request: PricedRequest): RankedRequest | undefined {
   const { way, sent } = estimateCost(asked, facts, known);
   if (way === 'refused') return undefined;
 
-  const { resource } = asked;
+  const row = { request, line: request.place.line, resource: asked.resource, range };
   if (range === undefined) {
     const ofGet = priceGet(way === 'watchCache', facts);
-    return { request, resource, range, ...ofGet, scanned: undefined, rows: undefined };
+    return { ...row, ...ofGet, scanned: undefined, rows: undefined };
   }
 
   const { servedBy, keys, scanned } = priceList(asked, facts, known);
   if (isNamespaceUnknown) {
     const bounds = { keys: asBound(keys), scanned: asBound(scanned) };
-    return { request, resource, range, servedBy, ...bounds, rows: undefined };
+    return { ...row, servedBy, ...bounds, rows: undefined };
   }
 
   const rows = hasUnknownSelector(asked) ? undefined : sent.objects;
-  return { request, resource, range, servedBy, keys, scanned, rows };
+  return { ...row, servedBy, keys, scanned, rows };
 }
 
 /** A list's figures as the table of `run` has them. With unknown matches, the list without selectors stands in. */

@@ -1,10 +1,16 @@
 /** The table of a script's requests, and the lines that name the costliest ones. */
 import { maskSecrets } from '#common/secrets/maskSecrets';
-import { barText } from '#common/text/bar';
 import { cellText, truncate } from '#common/text/escape';
 import { UNKNOWN } from '#common/text/figures';
 import { joined } from '#common/text/sentences';
-import { alignTable } from '#common/text/table';
+import {
+  barColumn,
+  costTable,
+  FIGURE_MARKS,
+  FIRST_COLUMNS,
+  resourceText,
+  type Column,
+} from '#protocol/costs/queryCosts';
 import { amountText } from '#protocol/wording/planFigures';
 import { serverText } from '#explain/answer/serverText';
 import type { ServerFacts } from '#explain/facts/serverFacts';
@@ -12,8 +18,6 @@ import { isVersionKnown } from '#explain/facts/versionCases';
 import { mainFigure, mayReadKeys, type RankedRequest } from './rankRequests';
 import { linesText, loopText } from './scriptRemarks';
 
-const BAR_WIDTH = 6;
-const MAX_RESOURCE_LENGTH = 16;
 const MAX_QUERY_LENGTH = 80;
 
 const SERVED_BY = {
@@ -23,47 +27,34 @@ const SERVED_BY = {
   cache: 'cache',
 };
 
-const lineOf = ({ request }: RankedRequest): number => request.place.line;
-
 export const commandText = (written: string): string =>
   truncate(cellText(maskSecrets(written)), MAX_QUERY_LENGTH);
 
-/** The resource without its API group. */
-const resourceText = ({ resource }: RankedRequest): string =>
-  cellText(resource.includes('/') ? resource : resource.replace(/\..*/, ''));
-
-/** Returns the header, one line for each request, and the legend. Drops the columns without any figure. */
+/** The table of `run`, with what a script's lists need: who serves them, and their loop. */
 export function scriptTable(ranked: readonly RankedRequest[]): string[] {
-  const knownKeys = ({ keys, range }: RankedRequest): number => (range && keys?.value) ?? 0;
-  const most = ranked.reduce((largest, each) => Math.max(largest, knownKeys(each)), 1);
-  const all: { header: string; cell: (each: RankedRequest) => string; isText?: true }[] = [
-    { header: 'LINE', cell: (each) => String(lineOf(each)) },
-    {
-      header: 'RESOURCE',
-      cell: (each) => truncate(resourceText(each), MAX_RESOURCE_LENGTH),
-      isText: true,
-    },
+  const columns: Column<RankedRequest>[] = [
+    ...FIRST_COLUMNS,
     { header: 'SERVED BY', cell: ({ servedBy }) => SERVED_BY[servedBy], isText: true },
     { header: 'KEYS', cell: ({ keys }) => keys?.text ?? UNKNOWN },
-    { header: '', cell: (each) => barText(knownKeys(each) / most, BAR_WIDTH), isText: true },
+    barColumn(ranked, ({ keys, range }) => range && keys?.value, 'keys'),
     { header: 'SCANNED', cell: ({ scanned }) => scanned?.text ?? UNKNOWN },
     { header: 'ROWS', cell: ({ rows }) => (rows ? amountText(rows) : UNKNOWN) },
     { header: 'LOOP', cell: ({ request }) => String(request.place.loop ?? '') },
     { header: 'QUERY', cell: ({ request }) => commandText(request.place.written), isText: true },
   ];
-  const columns = all.filter(({ cell }) =>
-    ranked.some((each) => !['', '0', UNKNOWN].includes(cell(each))),
-  );
-  const headers = columns.map(({ header }) => header);
-  const rows = ranked.map((each) => columns.map(({ cell }) => cell(each)));
-  const isRight = (index: number): boolean => columns[index]?.isText !== true;
-  const hasFigures = headers.includes('KEYS') || headers.includes('SCANNED');
-  const legend = joined([
+
+  // Even without counts, we know that a list from the cache reads 0 keys. A column of those says nothing.
+  const isTelling = ({ cell }: Column<RankedRequest>): boolean =>
+    ranked.some((each) => !['0', UNKNOWN].includes(cell(each)));
+  return costTable(ranked, columns.filter(isTelling), legendOf);
+}
+
+function legendOf(headers: readonly string[]): string[] {
+  const figures = joined([
     headers.includes('KEYS') ? 'KEYS from etcd' : '',
     headers.includes('SCANNED') ? 'SCANNED in the watch cache' : '',
-    `~ estimated · ${UNKNOWN} no figure`,
   ]);
-  return [...alignTable([headers, ...rows], { isRight, gap: 2 }), ...(hasFigures ? [legend] : [])];
+  return figures === '' ? [] : [joined([figures, FIGURE_MARKS])];
 }
 
 /** Names the server, the costliest list, those that could cost more, and the costliest list in a loop. */
@@ -79,7 +70,7 @@ export function leadingLines(ranked: readonly RankedRequest[]): string[] {
 
   const uncounted = onEtcd.filter(({ keys }) => keys === undefined);
   if (uncounted.length > 0 && first.keys !== undefined)
-    lines.push(`No figure, so not compared: ${linesText(uncounted.map(lineOf))}`);
+    lines.push(`No figure, so not compared: ${linesText(uncounted.map(({ line }) => line))}`);
 
   const inLoop = lists.find(({ request }) => request.place.loop !== undefined);
   const loop = inLoop?.request.place.loop;
@@ -103,7 +94,7 @@ function titleOf(first: RankedRequest): string {
 }
 
 function leaderText(list: RankedRequest): string {
-  const name = `line ${lineOf(list)}, ${resourceText(list)}`;
+  const name = `line ${list.line}, ${resourceText(list)}`;
   const figure = mainFigure(list);
   if (figure === undefined) return `${name}, served by ${SERVED_BY[list.servedBy]}`;
   if (!mayReadKeys(list)) return `${name}, ${figure.text} scanned`;
