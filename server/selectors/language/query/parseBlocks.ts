@@ -217,6 +217,10 @@ class CommandReader {
     const scriptEnd = this.hereDocuments.endOf({ start, end: ownEnd }, blockEnd);
     const end = Math.max(scriptEnd, command.end);
     if (changesTarget(text.slice(start, Math.min(scriptEnd, limit)))) {
+      // A switch behind the pipe of the file's last query affects no other.
+      const isValid = read !== undefined && part === undefined && !hasErrors(read);
+      if (isValid && end >= text.trimEnd().length) return command;
+
       const error = diagnostic('query', CHANGES_TARGET, line);
       return { ...unparsed(command.anchor, error), end, changesTarget: true };
     }

@@ -76,3 +76,13 @@ describe('pipes, redirections and variables around a query', () => {
     expect(open(line).analyze().diagnostics[0]?.fixes).toEqual([]);
   });
 });
+
+it('runs the last query of a file, although a switch follows its pipe', () => {
+  const line = 'kubectl get ns | fzf | xargs kubens\n';
+  const isRun = (text: string): boolean[] =>
+    open(text)
+      .queries()
+      .map(({ request }) => request !== undefined);
+  expect(isRun(line)).toEqual([true]);
+  expect(isRun(`${line}kubectl get pods`)[0]).toBe(false);
+});
