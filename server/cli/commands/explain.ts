@@ -62,8 +62,8 @@ async function runOnScript(
   context: Context,
   inputs: ClusterInputs,
 ): Promise<ExitCode> {
-  const { requests, unpriced } = await explainScript(kind, plan, context, inputs);
-  const script = { requests: await measureScript(requests, plan, inputs, context), unpriced };
+  const { requests, ...rest } = await explainScript(kind, plan, context, inputs);
+  const script = { ...rest, requests: await measureScript(requests, plan, inputs, context) };
   const print = (): string => withoutWebTokens(scriptOutput(script, withLayout(plan, context)));
   await context.rows.write(await interruptible(print, context.signal));
   handOver(context, () => ({ kind: 'explain', document: rankedAnswers(script, plan) }));

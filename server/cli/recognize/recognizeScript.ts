@@ -1,6 +1,6 @@
 /** Decides whether `explain` reads a text as a script, and not as a query file or a paste. */
-import { scriptKindOf } from '#selectors/language/openDocument';
-import { readScript } from '#selectors/language/script/scriptGets';
+import { openQueries, scriptKindOf } from '#selectors/language/openDocument';
+import { readScript, type ScriptGet } from '#selectors/language/script/scriptGets';
 import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import { hasSeveralQueries } from './pastedText';
 import type { Recognized } from './recognize';
@@ -16,36 +16,54 @@ const SHELL_LINE =
 /** Spares most logs the reader of shell. */
 const GET = /\sget\b/;
 const VARIABLE = /\$[\w{(]/;
+const NOT_EXPANDED = /\\.|'[^']*'/g;
 const KLOG_LINE = /^[IWEF]\d{4} \d\d:\d\d:/m;
 
-/** The kind of a script that its name or first line shows, if it mentions `kubectl get`. */
-export function declaredScript(path: string, text: string): ScriptKind | undefined {
-  const kind = scriptKindOf(path, text);
-  if (kind === undefined || !GET.test(text)) return undefined;
+const QUERY_NAME = /^# *@name /m;
 
-  const { gets, mentions } = readScript(text, kind);
-  return gets.length + mentions.length > 0 ? kind : undefined;
-}
+/** What a text may seem to be, and still be a script by its lines alone. */
+const NOT_CLAIMED: readonly Recognized['kind'][] = ['query', 'request', 'unknown'];
 
-/** The kind of a Markdown file, or of a script that only its lines show. `found` is what else the text may be. */
-export function undeclaredScript(
+/** The kind of script that a text is, if any. `found` is what else it may be. */
+export function recognizeScript(
   path: string,
   text: string,
   found: Recognized['kind'],
 ): ScriptKind | undefined {
-  const isMarkdown = MARKDOWN.test(path);
-  const mayBe = ['query', 'request', 'unknown', ...(isMarkdown ? ['manifest', 'error'] : [])];
-  if (!mayBe.includes(found) || (KLOG_LINE.test(text) && !isMarkdown)) return undefined;
+  if (!GET.test(text) || QUERY_NAME.test(text)) return undefined;
 
-  if (!GET.test(text)) return undefined;
+  const declared = scriptKindOf(path, text);
+  if (declared !== undefined) {
+    const { gets, mentions } = readScript(text, declared);
+    if (gets.length === 0) return found === 'unknown' && mentions.length > 0 ? declared : undefined;
+    return NOT_CLAIMED.includes(found) || gets.some(hasRequest) ? declared : undefined;
+  }
 
-  const kind = isMarkdown ? 'markdown' : guessKind(text);
-  const { gets, others } = readScript(text, kind);
+  if (MARKDOWN.test(path)) return isRunbook(text, found) ? 'markdown' : undefined;
+  return NOT_CLAIMED.includes(found) && !KLOG_LINE.test(text) ? undeclaredScript(text) : undefined;
+}
+
+/** A script without any request must not take the place of another reader's answer. */
+const hasRequest = (get: ScriptGet): boolean =>
+  'queries' in get &&
+  get.queries.some((text) => openQueries({ uri: 'get.etcdlist', text }, {}).queries()[0]?.request);
+
+function isRunbook(markdown: string, found: Recognized['kind']): boolean {
+  const { gets } = readScript(markdown, 'markdown');
 
   // One command with its error or its log is a paste, wherever it is saved.
-  const isPaste = gets.length === 1 && (found === 'error' || KLOG_LINE.test(text));
-  if (gets.length === 0 || isPaste) return undefined;
-  if (isMarkdown || kind === 'makefile') return kind;
+  const isPaste = gets.length === 1 && (found === 'error' || KLOG_LINE.test(markdown));
+  if (gets.length === 0 || isPaste) return false;
+  if (found === 'manifest' || found === 'error') return gets.some(hasRequest);
+  return NOT_CLAIMED.includes(found);
+}
+
+/** The kind of a script that only its lines show. */
+function undeclaredScript(text: string): ScriptKind | undefined {
+  const kind = guessKind(text);
+  const { gets, others } = readScript(text, kind);
+  if (gets.length === 0) return undefined;
+  if (kind === 'makefile') return kind;
 
   // `TOKEN=$(kubectl get secret …)` only prepares the `curl` that was pasted.
   const hasCurl = others.some(({ written }) => written.startsWith('curl'));
@@ -56,7 +74,7 @@ export function undeclaredScript(
     return undefined;
 
   // The reader of query files has no answer for a variable.
-  if (gets.some(({ written }) => VARIABLE.test(written.replace(/'[^']*'/g, '')))) return kind;
+  if (gets.some(({ written }) => VARIABLE.test(written.replace(NOT_EXPANDED, '')))) return kind;
   if (kind === 'markdown')
     return gets.length > 1 && STARTS_WITH_PROSE.test(text) ? kind : undefined;
   return SHELL_LINE.test(text) && !hasSeveralQueries(text) ? kind : undefined;

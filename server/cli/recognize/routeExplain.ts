@@ -11,7 +11,6 @@ import { withoutWebTokens } from '#common/secrets/webTokens';
 import { withoutCommands, withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
 import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
-import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import type { ExplainPlan, ExplainSubject } from '../args/explain';
 import { parseArgs, type ParseOptions } from '../args/parse';
 import { note, type Context } from '../context';
@@ -24,7 +23,7 @@ import { HEAD_BYTES, isPipe } from './inputs';
 import { QUERY_FILE } from './pastedText';
 import { READERS, readerWords, readFileHead } from './readers';
 import { readHead, isGuess, recognize, recognizeText, type Recognized } from './recognize';
-import { declaredScript, undeclaredScript } from './recognizeScript';
+import { recognizeScript } from './recognizeScript';
 import type { Plan } from '../args/commandPlan';
 
 /**
@@ -46,22 +45,16 @@ export async function routeExplain(
     ? await peek(stream, given)
     : [await readFileHead(path, given), given];
   const text = head.length < HEAD_BYTES && !whyNotText(decodeText(head)) ? decodeText(head) : '';
-  const code = mayBeScript(subject, given) ? text : '';
-  const asScript = (script: ScriptKind): { plan: Plan; context: Context } => {
+  const cleaned = await recognizeOutput(text, peeked);
+  const found = cleaned?.found ?? (await recognize(head, peeked));
+  const script = mayBeScript(subject, given) && recognizeScript(path, text, found.kind);
+  if (script) {
     // `--metrics -` needs the real standard input.
     if (subject.kind !== 'file') return { plan: { ...plan, script }, context: given };
 
     const file = stream ? STDIN : path;
     return { plan: { ...plan, script, subject: { ...subject, file } }, context: peeked };
-  };
-
-  const declared = declaredScript(path, code);
-  if (declared) return asScript(declared);
-
-  const cleaned = await recognizeOutput(text, peeked);
-  const found = cleaned?.found ?? (await recognize(head, peeked));
-  const undeclared = undeclaredScript(path, code, found.kind);
-  if (undeclared) return asScript(undeclared);
+  }
 
   const context = cleaned?.context ?? peeked;
   const file = stream || cleaned ? STDIN : path;

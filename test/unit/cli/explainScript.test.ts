@@ -98,6 +98,36 @@ describe('explain SCRIPT', () => {
     });
   });
 
+  it('sends no stand-in, wherever a line has it', async () => {
+    const { kubeconfig, requests } = await startHarbour();
+    const lines = [
+      'kubectl get nodes -n "$stand"',
+      'kubectl get pods -A --field-selector "metadata.namespace=$stand"',
+      'kubectl get events -A --field-selector "metadata.name=$stand"',
+      'kubectl get pods -n a -l "$stand=b"',
+      'kubectl get pods -n b -l "app in ($stand)"',
+      'kubectl get pods -n "c-$stand"',
+      'kubectl get "pods/$stand" -n d',
+      'kubectl get --raw "/api/v1/namespaces/$stand/configmaps"',
+      'kubectl get --raw "/api/v1/namespaces/$stand"',
+      'kubectl delete pods -n e -l "app=$stand"',
+      'curl "https://h/api/v1/namespaces/$stand/services"',
+      'curl "https://h/api/v1/namespaces/${stand}/secrets"',
+      'curl "https://h/api/v1/namespaces/f/pods?fieldSelector=spec.nodeName%3D$stand"',
+      'curl "https://h/api/v1/namespaces/g/pods?fieldSelector=spec.nodeName={{stand}}"',
+      'curl "https://h/api/v1/namespaces/h/pods?limit=1&continue=$stand"',
+      'curl "https://h/api/v1/namespaces/i/pods?resourceVersion=$stand"',
+      'curl "https://h/api/v1/namespaces/j/$stand"',
+      'curl "https://h/apis/$stand/v1/widgets"',
+      'curl "https://h/apis/example.com/$stand/widgets"',
+      'curl "https://h/apis/example.com/v1/namespaces/$stand/widgets"',
+    ];
+    expect((await explain(lines, '--kubeconfig', kubeconfig)).code).toBe(0);
+    const sent = requests.map(({ url }) => JSON.stringify(url));
+    expect(sent.join()).toContain('/namespaces/a/pods');
+    expect(sent.filter((url) => /unknown|stand/i.test(url))).toEqual([]);
+  });
+
   it('takes one sample for each resource and namespace, and at most 20', async () => {
     const [once, often] = [await startHarbour(), await startHarbour()];
     const lines = Array.from({ length: 21 }, (_, i) => `kubectl get pods -n n${i}`);
@@ -169,7 +199,15 @@ describe('explain SCRIPT', () => {
     const lines = ['kubectl get pods -A -l app=none', 'kubectl get pods -n nowhere'];
     const file = fileOf('job.sh', [...lines, 'kubectl get widgets -A']);
     const flags = ['--measure', '--kubernetes-version=1.38'];
-    const { stdout } = await runCommand(['demo', '--pods=40', 'explain', ...flags, '-o', 'json', file]);
+    const { stdout } = await runCommand([
+      'demo',
+      '--pods=40',
+      'explain',
+      ...flags,
+      '-o',
+      'json',
+      file,
+    ]);
     const [pods, , widgets] = answersOf({ stdout });
     expect(pods?.cost?.sent.objects?.likely).toBe(0);
     expect(widgets?.request).toContain('widgets.example.com');
@@ -197,6 +235,22 @@ describe('explain SCRIPT', () => {
       'kubectl delete jobs -n dock -l done=yes',
     ];
     expect(linesOf((await explain(lines)).stdout).toSorted()).toEqual([1, 2, 3, 5, 6]);
+  });
+
+  it('prices a curl on several lines once', async () => {
+    const lines = ['kubectl get nodes', 'curl -s \\', '  https://h/api/v1/pods'];
+    expect(answersOf(await explain(lines, '-o', 'json')).map(({ line }) => line)).toEqual([1, 2]);
+  });
+
+  it('first explains an error that a Markdown file quotes', async () => {
+    const lines = ['```', 'kubectl get nodes', 'kubectl get pods', '```'];
+    const file = fileOf('notes.md', [...lines, 'etcdserver: mvcc: database space exceeded']);
+    expect(answersOf(await runCommand(['explain', '-o', 'json', file]))).toMatchObject([
+      { reason: 'etcd-full' },
+      { line: 2 },
+      { line: 3 },
+    ]);
+    expect((await runCommand(['explain', file])).stdout).toMatch(/quota[^]*\nLINE /);
   });
 
   it('exits with 2 if no line has a price, and shows no token', async () => {

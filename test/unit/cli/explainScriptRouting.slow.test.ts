@@ -28,8 +28,14 @@ describe('which reader explain takes', () => {
   it.each([
     ['commands', TWO],
     ['fenced commands', ['```', ...TWO, '```']],
+    ['a line that only looks like a rule', ['Trace:', '\tcannot get pods', 'GET /api/v1/pods']],
     ['a query file', ['### Nodes', 'X=$(kubectl get nodes)', '### Pods', 'list pods']],
     ['a template', ["kubectl get pods -o go-template='{{range $i := .items}}{{end}}'"]],
+    ['an escaped dollar', ['kubectl get pods -o go-template="{{range \\$i := .items}}{{end}}"']],
+    [
+      'a manifest in a script without a list',
+      ['#!/bin/sh', ...MANIFEST.slice(0, 2), 'kubectl get all'],
+    ],
     ['a token for curl', ['T=$(kubectl get secret $S)', 'curl https://h/api/v1/pods']],
     [
       'a log',
@@ -48,6 +54,10 @@ describe('which reader explain takes', () => {
     ['runbook.md', ['```', ...MANIFEST, '```', 'Run `kubectl get nodes`.'], true],
     ['paste.md', ['kubectl get pods', 'etcdserver: mvcc: database space exceeded'], false],
     ['team.etcdlist', ['kubectl get pods -n $NS'], false],
+    ['named.md', ['# @name first', '```', ...TWO, '```'], false],
+    ['app.md', [...MANIFEST.slice(0, 2), 'Run `kubectl get all`.'], false],
+    ['alias.sh', ['k get pods -A'], false],
+    ['usage.sh', ['echo "Run: kubectl get pods"'], true],
     ['curl.sh', ['curl https://h/api/v1/pods'], false],
   ])('goes by the name of %s', async (name, lines, expected) =>
     expect(isScript(await runCommand(['explain', '-o', 'json', fileOf(name, lines)]))).toBe(

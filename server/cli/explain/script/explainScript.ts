@@ -2,6 +2,9 @@
 import { maskMessage } from '#common/secrets/maskSecrets';
 import { LineIndex } from '#common/sourceText/lines';
 import { mapInTurns } from '#common/time/turns';
+import { withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
+import type { ExplainedPaste } from '#diagnosis/errorLines/explainErrors';
+import { explainTyped } from '#diagnosis/errorLines/explainTyped';
 import { whyNoResource } from '#explain/answer/notAList';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { openQueries } from '#selectors/language/openDocument';
@@ -16,7 +19,7 @@ import { readQueryFile, STDIN } from '../../files/readText';
 import type { ClusterInputs } from '../../reports/clusterInputs';
 import { readContextNamespace } from '../../run/queryContext';
 import { interruptible } from '../../terminal/interruptible';
-import { explainQuery, type Explained } from '../explainQueries';
+import { explainQuery, NO_PASTE, type Explained } from '../explainQueries';
 
 export interface ScriptRequest extends Explained {
   readonly place: ScriptPlace;
@@ -31,6 +34,8 @@ export interface ExplainedScript<Request = ScriptRequest> {
   /** In the order of their lines. */
   readonly requests: readonly Request[];
   readonly unpriced: readonly Unpriced[];
+  /** The errors and timings that a Markdown file quotes. */
+  readonly paste: ExplainedPaste;
 }
 
 interface Found {
@@ -55,7 +60,11 @@ export async function explainScript(
   const reader = new RequestReader({ namespace, root: connection.root }, context);
   await interruptible(() => reader.read(text, kind), context.signal, text.length);
   const { found, unpriced } = reader;
-  if (found.length === 0) return { requests: [], unpriced };
+  const paste =
+    kind === 'markdown'
+      ? await interruptible(() => explainTyped(withoutMarkup(text)), context.signal, text.length)
+      : NO_PASTE;
+  if (found.length === 0) return { requests: [], unpriced, paste };
 
   const facts = await inputs.facts();
   const explain = ({ place, explainer }: Found): ScriptRequest => {
@@ -69,7 +78,7 @@ export async function explainScript(
   };
 
   const inOrder = found.toSorted((a, b) => a.place.line - b.place.line);
-  return { requests: await mapInTurns(inOrder, explain, context), unpriced };
+  return { requests: await mapInTurns(inOrder, explain, context), unpriced, paste };
 }
 
 class RequestReader {
@@ -94,7 +103,10 @@ class RequestReader {
       for (const query of document.queries()) this.addOther(query, document, place.written, place);
     }
 
-    this.addQueryLines(text, [...gets, ...mentions, ...others]);
+    const taken = new Set([...gets, ...mentions].map(({ line }) => line));
+    for (const { line, lastLine } of others)
+      for (let each = line; each <= lastLine; each++) taken.add(each);
+    this.addQueryLines(text, taken);
   }
 
   private addGet(text: string, place: ScriptPlace): void {
@@ -113,8 +125,7 @@ class RequestReader {
   }
 
   /** Adds the requests in our own forms, and those of logs, which are no commands of a shell. */
-  private addQueryLines(text: string, taken: readonly { readonly line: number }[]): void {
-    const takenLines = new Set(taken.map(({ line }) => line));
+  private addQueryLines(text: string, takenLines: ReadonlySet<number>): void {
     const lines = new LineIndex(text);
     const document = this.open(text);
     for (const query of document.queries()) {

@@ -3,10 +3,10 @@ import { groupBy } from '#common/collections/groupBy';
 import { cellText } from '#common/text/escape';
 import { asSentence, upperFirst } from '#common/text/sentences';
 import { wrapText } from '#common/text/wrapText';
-import type { JsonValue } from '#engine/kube/decode/jsonValue';
-import { indentedJson } from '#engine/kube/print/json';
+import { paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import type { ExplainPlan } from '../../args/explain';
 import {
+  answersJson,
   explainAnswers,
   explainOutput,
   type ExplainAnswer,
@@ -21,10 +21,18 @@ import { commandText, leadingLines, scriptTable } from './scriptTable';
 type PricedScript = ExplainedScript<PricedRequest>;
 
 export function scriptOutput(script: PricedScript, plan: OutputPlan): string {
-  if (plan.output === 'json')
-    return `${indentedJson(scriptAnswers(script, plan) as unknown as JsonValue)}\n`;
+  const { paste } = script;
+  const quotesErrors = paragraphsOf(paste).length > 0;
+  if (plan.output !== 'json') {
+    const errors = quotesErrors ? explainOutput([], paste, plan) : '';
+    return paragraphs([errors, scriptText(script, plan)]);
+  }
 
-  const { requests, unpriced } = script;
+  const errors = quotesErrors ? explainAnswers([], paste, plan) : [];
+  return answersJson([...errors, ...scriptAnswers(script, plan)], plan);
+}
+
+function scriptText({ requests, unpriced }: PricedScript, plan: OutputPlan): string {
   const [only] = requests;
   if (only !== undefined && requests.length === 1) {
     const answer = fullAnswer(only, plan);

@@ -30,12 +30,16 @@ export interface ScriptPlace {
 
 export type ScriptGet = ScriptPlace & GetQueries;
 
+interface OtherCommand extends ScriptPlace {
+  readonly lastLine: number;
+}
+
 export interface ScriptContent {
   readonly gets: readonly ScriptGet[];
   /** The lines that mention `kubectl get`, and do not run it as far as we can see. */
   readonly mentions: readonly { readonly line: number; readonly whyNot: string }[];
   /** The commands that may send a request in another way: `curl` and `kubectl delete`. */
-  readonly others: readonly ScriptPlace[];
+  readonly others: readonly OtherCommand[];
 }
 
 export function readScript(file: string, kind: ScriptKind): ScriptContent {
@@ -49,7 +53,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
   const exported = kind === 'makefile' ? text.search(/^export +KUBECONFIG\b/m) : -1;
 
   const gets: ScriptGet[] = [];
-  const others: ScriptPlace[] = [];
+  const others: OtherCommand[] = [];
   const verbs = new Set<number>();
   for (const command of findCommands(shell, standIn)) {
     const { words, outer, lastSwitch = exported < 0 ? undefined : exported } = command;
@@ -74,7 +78,8 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
       loop: loop === undefined ? undefined : lineOf(loop),
       elsewhere: findElsewhere(before, kubectl < 0 ? [] : flags.uses, switched),
     };
-    if (kubectl < 0 || textOf(verb) === 'delete') others.push(place);
+    if (kubectl < 0 || textOf(verb) === 'delete')
+      others.push({ ...place, lastLine: lineOf(span.end) });
     else if (verb !== undefined && textOf(verb) === 'get') {
       gets.push({ ...place, ...queriesOfGet(flags) });
       verbs.add(verb.span.start);

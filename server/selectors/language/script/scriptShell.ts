@@ -50,6 +50,9 @@ const FENCED =
 const UNFENCED = /`([^`\n]+)`|^[ \t]*((?:\$ )?(?:kubectl|oc) (?:.*\\\r?\n)*.*)/dgm;
 const SHELL_LANGUAGE =
   /^(?:|(?:ba|k|z)?sh|shell[\w-]*|(?:ba)?sh-session|console|terminal|te?xt|plain\w*|kubectl|cli)$/i;
+/** These shells write a command as bash does, unless it continues on the next line. */
+const WINDOWS_SHELL = /^(?:powershell|pwsh|ps1?|cmd|bat)$/i;
+const WINDOWS_CONTINUATION = /[`^][ \t]*$/m;
 /** A command behind a prompt, with the lines that continue it. */
 const PROMPTED = /^[ \t>]*(?:[\w.[-]+@\S+ ?[$#]|[$%❯]) ((?:.*\\\r?\n)*.*)/dgm;
 /** What the reader is to replace, as in `-n <namespace>`. */
@@ -62,7 +65,8 @@ function shellOfMarkdown(markdown: string): ScriptShell {
   const prose = markdown.replace(FENCED, (block) => block.replace(/./g, ' '));
   for (const block of markdown.matchAll(FENCED)) {
     const [, , language = '', code = ''] = block;
-    if (!SHELL_LANGUAGE.test(language)) continue;
+    const isLikeBash = WINDOWS_SHELL.test(language) && !WINDOWS_CONTINUATION.test(code);
+    if (!SHELL_LANGUAGE.test(language) && !isLikeBash) continue;
 
     // In a terminal's session, the lines without a prompt are output.
     const whole = spanOf(block, 3, 0);

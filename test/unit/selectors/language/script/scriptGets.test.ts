@@ -184,6 +184,11 @@ it('reads the recipes and variables of a Makefile', () => {
   });
 });
 
+it('reads a block of PowerShell, unless a command continues on the next line', () => {
+  expect(queries('```powershell\nkubectl get pods -n dock\n```', 'markdown')).toEqual([IN_DOCK]);
+  expect(queries('```powershell\nkubectl get pods `\n  -n dock\n```', 'markdown')).toEqual([]);
+});
+
 it('reads the code of a Markdown file, and not its prose or output', () => {
   const runbook = [
     "Don't wait for kubectl get to end. Run `kubectl get nodes`.",
