@@ -448,6 +448,10 @@ describe('run', () => {
     ['a prompt', [`$ ${nodes}`], 1],
     ['words that end a block of a script', [nodes, 'fi', 'done'], 1],
     ['a list in an assignment', [`NODES=$(${nodes} -o name)`], 1],
+    ['a list in a quoted assignment', [`NODES="$(${nodes} -o name)"`], 1],
+    ['a list after local', [`local nodes=$(${nodes})`], 1],
+    ['a list after export', [`export NODES="$(${nodes})"`], 1],
+    ['a list in the head of a loop', [`for node in $(${nodes} -o name); do`, 'done'], 1],
     ['a list in a condition', [`if ${nodes}; then`, 'fi'], 1],
   ])('runs a file with %s, which also passes lint', async (_, file, line) => {
     expect(await runLines(file)).toEqual({ code: exitCodes.done, lists: [line], errors: [] });

@@ -434,6 +434,23 @@ export const wholeExplanation: Shape = {
 /** What the explanation of a list adds if neither the figures nor the server's version are known. */
 export const unmeasuredExplanation: Shape = each('string', 'unknown toMeasure otherVersions');
 
+/** A script, and the members of its answers in `explain -o json`. */
+export const script = {
+  lines: [
+    'for ns in $(kubectl get namespaces -o name); do',
+    '  kubectl get events -n "$ns"',
+    'done',
+    'ssh edge kubectl get nodes',
+    'kubectl get "$1"',
+  ],
+  answers: [
+    { line: 1, way: 'watchCache' },
+    { line: 2, loop: 1, upperBound: true },
+    { line: 4, otherCluster: true },
+    { line: 5 },
+  ],
+};
+
 /** Shortened queries that `explain` answers with exit code 0. */
 export const shortQueries = [
   'k get po',

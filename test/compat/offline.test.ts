@@ -225,6 +225,18 @@ it('explain says how an API server serves each query, and estimates the cost', a
   expectShape(explained.at(-1), contract.informer);
 });
 
+it('explain gives each kubectl get of a script its line, and says under which conditions', async () => {
+  writeFileSync(join(dir, 'job.sh'), contract.script.lines.join('\n'));
+  const explained = jsonOf(await run(['explain', '-ojson', 'job.sh']));
+  expectShape(explained, [{ line: 'number', answer: 'string' }]);
+  expect(explained).toMatchObject(contract.script.answers);
+});
+
+it('explain prints one object for an argument with one command among other lines', async () => {
+  const explained = jsonOf(await run(['explain', '-ojson', 'export A=b\nkubectl get nodes']));
+  expectShape(explained, contract.explanation);
+});
+
 it.each(Object.entries(contract.waysByVersion))(
   'explain knows that Kubernetes %s uses %s',
   async (version, way) => {
