@@ -172,7 +172,7 @@ const PAST_FLAGS = grouped('What to list:', {
   yes: toggle('-y, --yes', 'Do not ask before a watch replays many revisions'),
 });
 
-/** @internal A `list` query has a rule for each of these. */
+/** A `list` query has a rule for each of these. */
 export const FLAGS = { ...QUERY_FLAGS, ...PAST_FLAGS, ...METRICS_FILE_FLAGS };
 
 export type GetFlags = Given<typeof FLAGS>;
