@@ -13,6 +13,7 @@ import type { StoredKeys } from '#explain/cost/estimateModel';
 import { keysText, storedText } from '#explain/answer/estimateText';
 import { etcdExceptions } from '#explain/answer/whyEtcd';
 import { otherEtcdOf } from '#explain/answer/otherEtcd';
+import { dropsSnapshots } from '#explain/ways/delegate';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { etcdFigures, numberText, sizeText } from '#explain/answer/figureText';
@@ -47,6 +48,8 @@ export function listSummary(
   explained: Explained,
   finished: ExplainParams['run'],
 ): ListSummary & Pick<ExplainedList, 'exceptions'> {
+  const { facts } = explained;
+
   // A run beats a sample, but given figures may be for another cluster.
   const run = finished?.given && isGiven(explained.stored) ? undefined : finished;
   const asked = { ...explained.asked, toEnd: (run?.isWalk ?? explained.readsAllPages) === true };
@@ -79,14 +82,14 @@ export function listSummary(
     toTheEnd: tokenTabCounts ? [] : toTheEnd,
     basis: `${lookAheadText(cost, basis)} ${summary.basis} ${missingText}`.trim(),
     ...(needsCounts && { needsCounts }),
-    ...(cost && hasFigures && { figures: ownFigures(cost, basis) }),
+    ...(cost && hasFigures && { figures: ownFigures(cost, basis, facts) }),
     ...(noSaving && { noSaving }),
     cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({
       name,
       title,
       saves,
       changes,
-      ...formatFigures(other, format),
+      ...formatFigures(other, format, facts),
     })),
   };
 }
@@ -120,17 +123,30 @@ function chooseBasis(
   return { known: { ...known, ...ofRun }, text: `this run: ${text}` };
 }
 
-function ownFigures(cost: RequestCost, { sent }: EstimateBasis): WayFigures {
-  return { ...formatFigures(cost, 'json'), ...(sent && { sent: bytesText(sent.bytes) }) };
+function ownFigures(cost: RequestCost, { sent }: EstimateBasis, facts: ServerFacts): WayFigures {
+  return { ...formatFigures(cost, 'json', facts), ...(sent && { sent: bytesText(sent.bytes) }) };
 }
 
-function formatFigures(cost: RequestCost, format: Format): WayFigures {
-  const { scanned, sent } = cost;
-  const { bound, keys } = etcdFigures(cost);
-  const bytes = sent[format];
+function formatFigures(cost: RequestCost, format: Format, { version }: ServerFacts): WayFigures {
+  // If a recent write decides who serves the pages, each case gets its figure, the cache's first.
+  const other = dropsSnapshots(version) ? cost.otherwise?.cost : undefined;
+  const cases = other ? [cost, other] : [cost];
+  if (!isAllCached(cost)) cases.reverse();
+
+  const eitherOr = (text: (each: RequestCost) => string): string =>
+    [...new Set(cases.map(text))].join(' or ');
+  const bytes = cost.sent[format];
   return {
-    etcdKeys: keys ? bound + numberText(keys) : UNKNOWN,
-    scanned: scanned ? numberText(scanned) : UNKNOWN,
+    etcdKeys: eitherOr(etcdKeysText),
+    scanned: eitherOr(({ scanned }) => (scanned ? numberText(scanned) : UNKNOWN)),
     sent: bytes ? sizeText(bytes) : UNKNOWN,
   };
+}
+
+const isAllCached = ({ way, laterWay = way }: RequestCost): boolean =>
+  way === 'watchCache' && laterWay === 'watchCache';
+
+function etcdKeysText(cost: RequestCost): string {
+  const { bound, keys } = etcdFigures(cost);
+  return keys ? bound + numberText(keys) : UNKNOWN;
 }

@@ -138,7 +138,8 @@ describe.skipIf(under === undefined)('--context', () => {
 
   it("works out etcd's pages for a user without the metrics", async () => {
     const { stderr } = await run('get', 'pods', '-l', 'no-such', '--limit=10', '--context=reader');
-    expect(stderr).toMatch(/^Kubernetes 1\.\d+ .* by default.* takes 3 requests and 61 keys\.$/m);
+    expect(stderr).toMatch(/^Your API server \(Kubernetes 1\.\d+, default settings\) reads /m);
+    expect(stderr).toMatch(/reads? 61 keys from etcd in 3 requests\.$/m);
     expect(stderr).toMatch(
       / 10 +█+\n.* 20 +█+\n.* 31 +█+\n61 of 61 keys evaluated · worked out from 1 one-row/,
     );

@@ -4,6 +4,7 @@ import { bytesText, counted } from '#common/text/numbers';
 import type { RequestCost, SentCost } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
 import { stopsAtLimit } from '#explain/cost/rules';
+import { dropsSnapshots } from '#explain/ways/delegate';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { countText, etcdFigures, numberText, sizeText } from './figureText';
 
@@ -33,7 +34,7 @@ export function costLines(plan: CostedPlan, cost: RequestCost, measured?: number
 
   const onlyDecodes = cost.way !== 'watchCache' && cost.kind !== 'watch';
   return [
-    { payer: 'etcd', text: etcdText(cost) + otherwiseText(cost) },
+    { payer: 'etcd', text: etcdText(cost) + otherwiseText(plan, cost) },
     { payer: 'API server', text: serverText(cost), ...(onlyDecodes && { isImplied: true }) },
     { payer: 'Client', text: clientText(plan, cost, measured) },
     { payer: 'Flow control', text: seatsText(cost) },
@@ -88,18 +89,19 @@ function etcdText(cost: RequestCost): string {
   return withFigures(cost.rules.etcd, bound + figures.filter(Boolean).join(', '));
 }
 
-function otherwiseText({ otherwise }: RequestCost): string {
+function otherwiseText({ facts }: CostedPlan, { otherwise }: RequestCost): string {
   if (otherwise === undefined) return '';
 
   const { when, cost } = otherwise;
   const { bound, keys } = etcdFigures(cost);
-  if (keys?.high === 0) {
-    const scans = cost.scanned ? ` and the cache scans ${countText(cost.scanned, 'object')}` : '';
-    return `. If ${when}, as after a recent write, etcd reads no keys${scans}`;
-  }
+  const scans = cost.scanned?.high
+    ? ` and the cache scans ${countText(cost.scanned, 'object')}`
+    : '';
+  if (keys?.high === 0) return `. If ${when}, as after a recent write, etcd reads no keys${scans}`;
 
+  // If a recent write decides, neither case is rare, so each gets its scan.
   const reads = keys ? `reads ${bound}${countText(keys, 'key')}` : cost.rules.etcd;
-  return `. If ${when}, it ${reads}`;
+  return `. If ${when}, it ${reads}${dropsSnapshots(facts.version) ? scans : ''}`;
 }
 
 function serverText({ rules, scanned }: RequestCost): string {

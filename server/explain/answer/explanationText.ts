@@ -14,6 +14,9 @@ import {
   type ServingOutcome,
   type Trail,
 } from '#explain/ways/model';
+import { snapshotBranch } from '#explain/cost/plan';
+import { dropsSnapshots } from '#explain/ways/delegate';
+import { LATER_PAGES } from './servingText';
 
 const WAYS: Readonly<Record<ServingWay, string>> = {
   watchCache: 'by the watch cache',
@@ -54,9 +57,15 @@ export function explanationText(
 }
 
 /** How the first request is served, and the next pages if that differs. */
-export function mostLikelyText({ trail, following }: Explanation): string {
+export function mostLikelyText({ server, trail, following }: Explanation): string {
   const { end } = likelyPath(trail);
   const first = `${isFork(trail.end) ? 'Most likely: ' : ''}${endText(end)}`;
+
+  // If a recent write decides, the likely way of the later pages is only a guess from the resource's name.
+  const isGuessed =
+    server && following && dropsSnapshots(server.version) && snapshotBranch(following);
+  if (isGuessed) return `${first} ${LATER_PAGES}.`;
+
   const later = following && likelyPath(following).end;
   if (later === undefined || later.way === end.way) return first;
   return `${first} Later pages: ${endText(later)}`;

@@ -3,6 +3,7 @@ import { NOT_IF_AGGREGATED } from '#protocol/wording/planSentences';
 import type { RequestKind } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
 import { contradictionOf } from '#explain/ways/contradiction';
+import { dropsSnapshots } from '#explain/ways/delegate';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { requestedResourceOf } from '#explain/ways/parseRequest';
 
@@ -45,7 +46,10 @@ export function servingText(
   const byDefault =
     isContradicted || facts.origins.watchCache.kind === 'assumed' ? ' by default' : '';
   if (!isCached) return `${who} serves ${NOUNS[kind]} from etcd${byDefault}${work}.`;
-  if (laterWay === way)
+
+  // If a recent write decides, `laterWay` is only a guess from the resource's name.
+  const isGuessed = otherwise !== undefined && dropsSnapshots(facts.version);
+  if (laterWay === way && !isGuessed)
     return `${fromCache}${byDefault}${work}.${otherwise ? ` ${LATER_PAGES}.` : ''}`;
 
   const later = otherwise ? `. ${LATER_PAGES}` : ', and reads later pages from etcd';

@@ -5,6 +5,7 @@ import { elideMiddle } from '#common/text/shorten';
 import { textWidth } from '#common/text/width';
 import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import { withoutWebTokens } from '#common/secrets/webTokens';
+import type { CostPlan } from '#protocol/costs/costPlan';
 import { drawPlan, planTexts } from '#protocol/wording/planLines';
 import { planLead, planNote } from '#protocol/wording/planSentences';
 import type { CheaperWay } from '#explain/cost/model';
@@ -97,8 +98,8 @@ function cut(whole: readonly string[], maxLines: number, width: number): string[
 }
 
 function headLines(summary: Summary, advice: string, wrap: Wrap): string[] {
-  const { otherVersions, request, basis } = summary;
-  const { answer, costs } = withoutGuess(summary);
+  const { otherVersions, request } = summary;
+  const { answer, basis, costs } = withoutGuess(summary);
   const below = `${basis} ${advice}`.trim();
   return [
     ...wrap(answer, '', MAX_ANSWER_LINES),
@@ -113,16 +114,21 @@ function headLines(summary: Summary, advice: string, wrap: Wrap): string[] {
 }
 
 /** If a write decides who serves the later pages, the costs are those of a guess. The plan's sentence has both cases. */
-function withoutGuess(summary: Summary): Pick<Summary, 'answer' | 'costs'> {
-  const { plan, remarks = [], costs } = summary;
+function withoutGuess(summary: Summary): Pick<Summary, 'answer' | 'basis' | 'costs'> {
+  const { plan, remarks = [], basis, costs } = summary;
   const lane = plan?.yours?.lane;
   if (plan === undefined || lane?.is !== 'eitherOr' || lane.on !== 'recentWrite') return summary;
 
   return {
     answer: [...planTexts(plan), ...remarks].join(' '),
+    basis: `${serverSentence(plan)} ${basis}`.trim(),
     costs: costs.filter(({ payer }) => payer !== 'etcd' && payer !== 'API server'),
   };
 }
+
+/** The plan names only the minor version, and not where we read it. */
+const serverSentence = ({ yours }: CostPlan): string =>
+  yours?.server ? `For ${yours.server}.` : '';
 
 /** The payers that a drawn plan shows. */
 const DRAWN_PAYERS: readonly CostLine['payer'][] = ['etcd', 'API server', 'Client'];
@@ -139,7 +145,6 @@ function drawnHeadLines(summary: Summary, layout: SummaryLayout, wrap: Wrap): st
     return text === '' ? [] : wrap(text, '', MAX_ANSWER_LINES);
   };
 
-  const server = plan.yours?.server ?? '';
   const others = costs.filter(({ payer }) => !DRAWN_PAYERS.includes(payer));
   return [
     ...paragraph(planLead(plan)),
@@ -149,7 +154,7 @@ function drawnHeadLines(summary: Summary, layout: SummaryLayout, wrap: Wrap): st
     '',
     ...paragraph(planNote(plan)?.text, ...remarks),
     ...others.flatMap(({ payer, text }) => wrap(`${payer} ${text}.`, '', MAX_COST_LINES)),
-    ...paragraph(server && `For ${server}.`, basis, advice),
+    ...paragraph(serverSentence(plan), basis, advice),
   ];
 }
 

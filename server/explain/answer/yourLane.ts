@@ -15,7 +15,6 @@ import {
   type YourServer,
 } from '#protocol/costs/costPlan';
 import type { ServerCounts } from '#protocol/costs/served';
-import { isAtLeast } from '#engine/store/cache/versions/version';
 import { fitsOneResponse } from '#explain/cost/estimateCost';
 import { knownWork } from '#explain/cost/knownWork';
 import type { KnownObjects } from '#explain/cost/model';
@@ -23,6 +22,7 @@ import { planRequest, type CostedPlan, type Plans } from '#explain/cost/plan';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { isVersionKnown, versionCases } from '#explain/facts/versionCases';
 import { contradictionOf } from '#explain/ways/contradiction';
+import { dropsSnapshots } from '#explain/ways/delegate';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { minVersionText, serverText } from './serverText';
 import { mayBeAggregated } from './servingText';
@@ -205,10 +205,8 @@ function snapshotDoubt(
   const isOwnRevision = otherwise.plan.way === likely.way && likely.way === 'watchCache';
   if (!isOwnRevision) return 'keptRevision';
 
-  // On 1.34 to 1.37, a compaction drops every older snapshot, and only a write makes a new one.
-  const { version } = likely.facts;
-  const dropsSnapshots = isAtLeast(version, '1.34') && !isAtLeast(version, '1.38');
-  return dropsSnapshots && !seen.isWrittenSinceCompaction ? 'recentWrite' : undefined;
+  const needsWrite = dropsSnapshots(likely.facts.version);
+  return needsWrite && !seen.isWrittenSinceCompaction ? 'recentWrite' : undefined;
 }
 
 /** How many of the first page and the later pages the cache serves. */

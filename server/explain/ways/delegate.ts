@@ -74,6 +74,13 @@ function wantedText(
     : `resourceVersion ${version} with no limit and no match: the list accepts that revision or a newer one, and the cache serves it.`;
 }
 
+/**
+ * Whether a compaction drops every older snapshot of the watch cache, so that only a write makes a
+ * new one. Since 1.38, the cache keeps its last snapshot (rule C8).
+ */
+export const dropsSnapshots = (version: ServerFacts['version']): boolean =>
+  isAtLeast(version, '1.34') && !isAtLeast(version, '1.38');
+
 /** Whether most clusters change such objects every few minutes. */
 function isWrittenOften({ group, resource }: ListedResource): boolean {
   if (group === 'coordination.k8s.io') return resource === 'leases';
@@ -104,9 +111,7 @@ function factsOf(
   const { version, progress } = facts;
   const words = (revision: bigint) => revisionWords(request.asked, revision);
   const sources = sourcesOf(version);
-
-  // Since 1.38, a compaction leaves the cache its snapshot at that revision (rule C8).
-  const dropsStates = isAtLeast(version, '1.34') && !isAtLeast(version, '1.38');
+  const dropsStates = dropsSnapshots(version);
   return {
     keyPrefix: prefixOf(request),
     supportsProgress: () => asksProgress(facts, context),

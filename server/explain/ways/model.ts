@@ -1,5 +1,6 @@
 /** An explanation as plain data: which way an API server would serve a list, by which rules. */
 import type { ServingWay } from '#protocol/costs/estimate';
+import type { KubernetesVersion } from '#protocol/kubernetes';
 
 export interface Step {
   /** The rule's number in docs/rules.md, such as `C4`. */
@@ -57,7 +58,7 @@ export interface Alternative {
 
 export interface CheckedServer {
   /** Such as `1.37`. */
-  readonly version: string;
+  readonly version: KubernetesVersion;
   /** The release of `k8s.io/apiserver` that the steps cite. */
   readonly release: string;
 }

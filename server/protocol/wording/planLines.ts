@@ -80,7 +80,7 @@ function centered(text: string, width: number, fill: string): string {
 /** What stands for the drawing: one sentence for each lane, and what they leave unsaid. */
 export function planTexts(plan: CostPlan): string[] {
   const note = planNote(plan);
-  const unsaid = note === undefined || note.isInSentence ? '' : note.text;
+  const unsaid = note?.unsaid ?? note?.text ?? '';
   return [planLead(plan), ...planSentences(plan), unsaid].filter((text) => text !== '');
 }
 

@@ -153,12 +153,21 @@ export interface PlanNote {
   readonly text: string;
   /** The server's counters would settle it, so a front end may offer to read them. */
   readonly offersCounters?: boolean;
-  /** The lane's sentence says the same, so the note is only for a drawing. */
-  readonly isInSentence?: boolean;
+  /** What the lane's sentence does not say already. Default: all of `text`. */
+  readonly unsaid?: string;
 }
 
 /** The one condition or reason that the labels have no room for. */
 export function planNote(plan: CostPlan): PlanNote | undefined {
+  const note = laneNote(plan);
+  if (!plan.yours?.mayBeAggregated) return note;
+
+  // No other note may hide this one, since the whole lane rests on it.
+  const withCaveat = (text = ''): string => `${text} ${NOT_IF_AGGREGATED}`.trim();
+  return { ...note, text: withCaveat(note?.text), unsaid: withCaveat(note?.unsaid ?? note?.text) };
+}
+
+function laneNote(plan: CostPlan): PlanNote | undefined {
   const { yours, ran } = plan;
   if (yours === undefined) return undefined;
 
@@ -173,12 +182,11 @@ export function planNote(plan: CostPlan): PlanNote | undefined {
     const [ifKept] = casesOf(lane).filter(isKnown);
     const keys = ifKept ? amountOf(ifKept.work.keys, KEYS) : 'Fewer keys';
     const text = `${keys} ${condition}${settings === 'defaults' ? ', by default' : ''}.`;
-    return { text, offersCounters: ran === 'yours', isInSentence: true };
+    return { text, offersCounters: ran === 'yours', unsaid: '' };
   }
 
   const reason = lane.is === 'unknown' ? reasonText(lane) : '';
   if (reason !== '') return { text: reason };
-  if (yours.mayBeAggregated) return { text: NOT_IF_AGGREGATED };
   if (yours.whyEtcd === 'oldEtcd')
     return { text: 'Its watch cache serves such lists only with etcd 3.4.31, 3.5.13 or later.' };
   if (yours.whyEtcd === 'unexpected')

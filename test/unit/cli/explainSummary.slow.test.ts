@@ -132,16 +132,16 @@ describe('the answer', () => {
   it('gives both cases where recent writes decide who serves later pages', async () => {
     const facts = ['--kubernetes-version=1.34', '--keys=300', '--object-size=2KiB'];
     const rare = await flat([...facts, '--verbose', 'list configmaps --limit=50 --follow']);
-    const later =
-      'Later pages come from the cache if it still has the revision, and otherwise from etcd';
-    expect(rare).toContain(`${later}: over 6 pages`);
-    expect(rare).not.toContain('probably');
-    expect(rare).toMatch(
-      /still has a snapshot .* recent write, etcd reads no keys and the cache scans 1,050 objects/,
+    const bothCases =
+      /changed in the last minutes, it would read no keys from etcd, and scan 1,050 \w+ in its watch cache; otherwise it would read 250 keys/;
+    expect(rare).toMatch(bothCases);
+    expect(rare).toContain(
+      'etcd reads no object. Later pages come from the cache if it still has the revision, and otherwise from etcd.',
     );
+    expect(rare).not.toContain('probably');
     expect(rare).toContain('resourceVersion=0: saves up to 250 keys');
     const often = await flat([...facts, 'kubectl get pods -A --chunk-size=50']);
-    expect(often).toContain(`${later}.`);
+    expect(often).toMatch(bothCases);
   });
 
   it('is not certain for a trace, unless the resource has no cache', async () => {

@@ -196,3 +196,22 @@ it.each([
 ])('has only the rows of costs that say something about %s', (query, payers) => {
   expect(afterRun(query, {}).costs.map(({ payer }) => payer)).toEqual(payers);
 });
+
+describe('the figures of a list with several pages', () => {
+  const figuresOf = (resource: string, version: string) => {
+    const query = `list ${resource} --limit=100 --follow`;
+    return afterRun(query, { requests: 5, returned: 500, continue: '' }, version).figures;
+  };
+
+  it.each(['pods', 'configmaps'])('have both cases for %s if a write decides', (resource) => {
+    expect(figuresOf(resource, 'v1.34.3')).toMatchObject({
+      etcdKeys: '0 or 400',
+      scanned: '1,500 or 500',
+    });
+  });
+
+  it('have one case on other versions', () => {
+    expect(figuresOf('pods', 'v1.33.4')?.etcdKeys).toBe('400');
+    expect(figuresOf('pods', 'v1.38.0')?.etcdKeys).toBe('0');
+  });
+});

@@ -124,10 +124,12 @@ it('explores every answer to every question once', () => {
 });
 
 it('says in the summary when later pages are served another way', () => {
-  const first = (query: string) =>
-    explanationText(explained(query, { version: '1.37' }), Infinity).split('\n')[2];
-  expect(first('kubectl get secrets -A -l a=b')).toBe(
+  const first = (query: string, version: '1.32' | '1.37' | '1.38') =>
+    explanationText(explained(query, { version }), Infinity).split('\n')[2];
+  expect(first('kubectl get secrets -A -l a=b', '1.32')).toBe(
     'Most likely: From the watch cache, at most 500 objects; etcd reads no object. Later pages: From etcd, in pages that begin with 500 keys.',
   );
-  expect(first('kubectl get pods -A')).not.toContain('Later pages');
+  expect(first('kubectl get pods -A', '1.38')).not.toContain('Later pages');
+  for (const resource of ['pods', 'secrets'])
+    expect(first(`kubectl get ${resource} -A`, '1.37')).toMatch(/from the cache if .* otherwise/);
 });

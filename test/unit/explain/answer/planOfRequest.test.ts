@@ -78,3 +78,33 @@ it.each(['pods', 'secrets'])(
     expect(text).not.toMatch(/^ {2}etcd /m);
   },
 );
+
+it.each(['pods', 'secrets'])('has both cases for %s in the texts of JSON and MCP', (resource) => {
+  const { answer, costs } = summaryOf('v1.34.3', { resource, toEnd: true }, { keys: 500 });
+  expect(answer).toMatch(/answers the first page from its watch cache by default\. Later pages/);
+
+  const lines = costs.map(({ text }) => text).join('\n');
+  for (const figure of ['400 keys', ' 1,500 objects', ' 500 objects'])
+    expect(lines.split('\ngets')[0]).toContain(figure);
+});
+
+it('lets the cache answer all pages since 1.38', () => {
+  const { answer } = summaryOf('v1.38.0', { toEnd: true }, { keys: 500 });
+  expect(answer).toContain('answers this list from its watch cache');
+});
+
+it('keeps the origin of the version beside both cases', () => {
+  expect(printed(0, 'v1.34.3', { toEnd: true })).toContain(
+    'For Kubernetes 1.34.3 (from the context).',
+  );
+});
+
+it.each<[number, Partial<ListRequest>]>([
+  [0, { toEnd: true }],
+  [100, { toEnd: true }],
+  [100, { resourceVersion: '0' }],
+  [100, {}],
+])('names aggregated APIs once beside another note, in %i columns for %o', (columns, request) => {
+  const text = printed(columns, 'v1.34.3', { resource: 'nests.herons.example', ...request });
+  expect(text.replaceAll('\n', ' ').match(/not for an aggregated API/g)).toHaveLength(1);
+});
