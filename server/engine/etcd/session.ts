@@ -470,16 +470,16 @@ const wasClosedEarly = (error: unknown): error is EtcdError =>
 
 /** Finds out whether the handshakes failed because the port has no TLS. */
 async function explainClosing(error: EtcdError, attempt: Attempt): Promise<EtcdError> {
-  if (error.fault !== 'closedInHandshake') return error;
+  const { lane, connectTimeoutMs, signal, closed, hasAnswered } = attempt;
+  if (hasAnswered) return error;
 
-  const { lane, connectTimeoutMs, signal, closed } = attempt;
   const stopped = AbortSignal.any([signal ?? closed, closed]);
   const isPlain = await speaksPlainHttp2(
     addressOf({ name: lane.endpoint }),
     connectTimeoutMs,
     stopped,
   );
-  return isPlain ? error.with({ fault: 'plainPort' }) : error;
+  return isPlain ? error.with({ code: 'tls', fault: 'plainPort' }) : error;
 }
 
 /** Whether to try another endpoint: this one was not reached, or cannot serve for now. */

@@ -120,6 +120,29 @@ describe('a TLS failure', () => {
     );
   });
 
+  it('advises http:// for a plain etcd that resets every handshake', async () => {
+    const TLS_HANDSHAKE = 22;
+    const port = Number((await serving()).split(':')[1]);
+    const server = createServer((client) => {
+      client.on('error', () => undefined);
+      closers.push(() => client.destroy());
+      client.once('data', (first: Buffer) => {
+        if (first[0] === TLS_HANDSHAKE) return void client.resetAndDestroy();
+
+        const etcd = connectTcp(port, '127.0.0.1').on('error', () => undefined);
+        etcd.write(first);
+        client.pipe(etcd).pipe(client);
+      });
+    });
+    closers.push(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const endpoint = `--endpoints=https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    for (const command of ['probe', 'doctor']) {
+      const { stdout, stderr } = await runCommand([command, endpoint, '--dial-timeout=30s']);
+      expect(stdout + stderr).toMatch(/write http:\/\//i);
+    }
+  });
+
   it('takes the passphrase of the key and the name of the server from variables', async () => {
     const flags = {
       endpoints: await secure(true),

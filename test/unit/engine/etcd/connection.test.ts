@@ -409,7 +409,11 @@ describe('TLS', () => {
       expect(error).toMatchObject({ code: 'unavailable' });
       expect(describeEtcdError(error)).toMatch(/: check that etcd is running, and any tunnel /);
       const neverAnswered = describeEtcdError(await failure(config));
-      expect(neverAnswered).toMatch(/ TLS.*; if it is a tunnel or proxy, check that etcd is/);
+      expect(neverAnswered).toMatch(
+        usesTls
+          ? /: check that etcd is running, and any tunnel /
+          : / TLS.*; if it is a tunnel or proxy, check that etcd is/,
+      );
     },
   );
 
