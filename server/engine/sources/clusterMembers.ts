@@ -42,10 +42,9 @@ export function matchMembers(
   members: readonly Member[],
   statuses: readonly ReadMember[],
 ): ClusterMember[] {
-  // etcd's gRPC proxy lists proxies in place of members.
+  // etcd's gRPC proxy lists proxies, without IDs. A list with other IDs may just be older than a new member.
   const answered = [...new Set(statuses.map(({ memberId }) => memberId))].filter((id) => id !== 0n);
-  const isProxy =
-    members.length > 0 && answered.length > 0 && !members.some(({ id }) => answered.includes(id));
+  const isProxy = members.length > 0 && answered.length > 0 && members.every(({ id }) => id === 0n);
   const known = isProxy
     ? answered.map((id) => ({ id, clientUrls: [] as string[] }))
     : members.filter(({ isLearner }) => isLearner !== true);

@@ -87,6 +87,19 @@ it('says that one member was read if the list has only a proxy', async () => {
   expect(await run('usage')).toContain('Through the proxy, this command reaches only one');
 });
 
+it('does not take a member that is newer than the list for one behind a proxy', async () => {
+  const { run } = await serve(advertising([], [], []), [], { memberId: 9n });
+  expect(await run('probe')).not.toContain('through a proxy');
+});
+
+it('does not call two kines different clusters', async () => {
+  const kine = (revision: bigint) =>
+    serve(advertising(), [], { clusterId: 0n, memberId: 0n, revision });
+  const [other, { run }] = [await kine(3n), await kine(5n)];
+  for (const command of ['probe', 'doctor', 'usage'])
+    expect(await run(command, `--endpoints=${other.etcd.endpoint}`)).not.toContain('different');
+});
+
 it("doctor counts a proxy's member in the list of another endpoint", async () => {
   const proxy = await serve(proxies, [], { memberId: 2n });
   const { run } = await serve(advertising([], [], []));
