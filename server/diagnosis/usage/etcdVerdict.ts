@@ -191,7 +191,7 @@ function describeFindings(
   if (trouble === undefined) return findings;
 
   const { lacksRoom, clause, ...stated } = trouble;
-  const card = usage.isSnapshot ? checkingLiveFirst(stated) : stated;
+  const card = checkingFirst(stated, usage);
   const [first, ...others] = findings;
 
   // A part of the keys need not be what fills etcd.
@@ -262,21 +262,44 @@ const HISTORY_CAUSES: readonly UsageCause['kind'][] = [
 
 const isHistory = ({ kind }: UsageCause): boolean => HISTORY_CAUSES.includes(kind);
 
-const CHECK_LIVE: Advice = {
-  text: 'A backup shows the past. Check the live etcd first, and go on only if it still has this problem.',
-  commands: ['etcdctl endpoint status --cluster -w table'],
+/** What the user must look at before a repair, since the input does not show that it is needed. */
+interface FirstCheck {
+  readonly step: string;
+  readonly advice: Advice;
+}
+
+const CHECK_LIVE: FirstCheck = {
+  step: 'Check the live etcd first.',
+  advice: {
+    text: 'A backup shows the past. Check the live etcd first, and go on only if it still has this problem.',
+    commands: ['etcdctl endpoint status --cluster -w table'],
+  },
 };
 
-const checkingLiveFirst = <Step extends Pick<CauseText, 'nextStep'>>(step: Step): Step => ({
-  ...step,
-  nextStep: `Check the live etcd first. ${step.nextStep}`,
-});
+const CHECK_OTHERS: FirstCheck = {
+  step: 'Check the other members first.',
+  advice: {
+    text: 'The members that were read are small and need no repair. Check the others first, and compact, defragment or delete only if one of them is large.',
+    commands: [],
+  },
+};
 
-/** Drops a cause's repair if the database is small, and makes it wait for the live etcd if this is a backup. */
-function adaptSteps(text: CauseText, { isSnapshot }: EtcdUsage, isSmall: boolean): CauseText {
+function findFirstCheck(usage: EtcdUsage): FirstCheck | undefined {
+  if (usage.isSnapshot) return CHECK_LIVE;
+
+  const areReadMembersSmall = needsNoRepair({ ...usage, members: [] });
+  return areReadMembersSmall ? CHECK_OTHERS : undefined;
+}
+
+function checkingFirst<Step extends Pick<CauseText, 'nextStep'>>(step: Step, usage: EtcdUsage): Step {
+  const check = findFirstCheck(usage);
+  return check ? { ...step, nextStep: `${check.step} ${step.nextStep}` } : step;
+}
+
+/** Drops a cause's repair if the database is small, and otherwise lets it wait for any check. */
+function adaptSteps(text: CauseText, usage: EtcdUsage, isSmall: boolean): CauseText {
   if (text.withoutRepair === undefined) return text;
-  if (isSmall) return { ...text, ...text.withoutRepair };
-  return isSnapshot ? checkingLiveFirst(text) : text;
+  return isSmall ? { ...text, ...text.withoutRepair } : checkingFirst(text, usage);
 }
 
 /** Joins the advice on how to keep the causes from coming back. */
@@ -309,7 +332,8 @@ function adviseRepairs(
     // If the data fits, allow writes again first. Otherwise stop the cause before freeing space.
     ...(fitsDespiteAlarm(usage) ? [...steps, ...prevention] : [...prevention, ...steps]),
   ];
-  return usage.isSnapshot && remedies.length > 0 ? [CHECK_LIVE, ...remedies] : remedies;
+  const check = findFirstCheck(usage);
+  return check && remedies.length > 0 ? [check.advice, ...remedies] : remedies;
 }
 
 function maintenanceSteps(causes: readonly UsageCause[], usage: EtcdUsage): Advice[] {

@@ -127,6 +127,22 @@ it.each<[string, number, Partial<EtcdUsage>]>([
   expect(commandsOf(throughEtcd(sizeBytes, rest))).toContain('defrag');
 });
 
+it('says to check the unread members first only if those that were read need no repair', () => {
+  const { remedies, findings } = throughEtcd(SMALL, { members: [unread] }, true);
+  expect(remedies[0]?.text).toContain('Check the others first');
+  expect(findings[0]?.nextStep).toMatch(/^Check the other members first\. Check that compaction/);
+  expectShortCards(findings);
+
+  const alarms = [{ alarm: 'NOSPACE', memberId: 'a1' }];
+  for (const verdict of [
+    throughEtcd(SMALL, {}, true),
+    throughEtcd(100e6, { members: [unread] }, true),
+    throughEtcd(SMALL, { members: [unread], alarms }, true),
+  ]) {
+    expect(JSON.stringify(verdict)).not.toContain('Check the other');
+  }
+});
+
 it('advises no defragmenting for the status of small members, unless one is missing', () => {
   const stepOf = (lacksFiles: boolean) => {
     const databases = [{ ...smallFile, inUseBytes: 1e6, quotaBytes: QUOTA }];
