@@ -291,7 +291,10 @@ function findFirstCheck(usage: EtcdUsage): FirstCheck | undefined {
   return areReadMembersSmall ? CHECK_OTHERS : undefined;
 }
 
-function checkingFirst<Step extends Pick<CauseText, 'nextStep'>>(step: Step, usage: EtcdUsage): Step {
+function checkingFirst<Step extends Pick<CauseText, 'nextStep'>>(
+  step: Step,
+  usage: EtcdUsage,
+): Step {
   const check = findFirstCheck(usage);
   return check ? { ...step, nextStep: `${check.step} ${step.nextStep}` } : step;
 }
