@@ -276,6 +276,7 @@ describe('an archive', () => {
 describe('a log that quotes an object', () => {
   const yaml = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n';
   const start = 'I0312 07:59:00.000000 1 setup.go:10] configuration:\n';
+  const discovery = `E0312 07:59:00.000000 1 memcache.go:287] couldn't get resource list for metrics.k8s.io/v1beta1: the server is currently unable to handle the request\n`;
 
   it.each([
     ['klog', `${start}${yaml}E0312 08:00:00.000000 1 a.go:1] ${FULL}\n`],
@@ -289,6 +290,7 @@ describe('a log that quotes an object', () => {
 
   it.each([
     ['after one warning of kubectl', `${start}${yaml}`],
+    ['after repeated warnings of kubectl', `${discovery.repeat(4)}${yaml}`],
     ['that holds a log', `${yaml}data:\n  log: |\n    ${start}    ${start}`],
   ])('differs from a manifest %s', async (_, manifest) => {
     expect((await explain(manifest)).stderr).toContain('the input has a manifest');
