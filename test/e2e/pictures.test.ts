@@ -203,7 +203,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await crop(code, 'query-file', [tabs(code), panel.tab('Results')]);
   });
 
-  it('shows a list's token, and an invalid one', async () => {
+  it("shows a list's token, and an invalid one", async () => {
     const code = workbench();
     const panel = await ListPanel.open(code);
     await code.palette('View: Close Editors in Other Groups');
@@ -253,7 +253,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await crop(code, 'audit', [tabs(code), page.getByText('in steps of 30 s').first()], 6);
   });
 
-  it('shows a list's plan, and a list that is still running', async () => {
+  it("shows a list's plan, and a list that is still running", async () => {
     const code = workbench();
     const etcd = await startDemoEtcd({ logCalls: false });
     onTestFinished(() => etcd.stop());
