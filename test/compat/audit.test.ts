@@ -314,6 +314,19 @@ describe('audit of an incident', () => {
   });
 });
 
+it('audit names the workload and the FlowSchema of requests that get 429', async () => {
+  const user = {
+    username: 'system:serviceaccount:shop:till',
+    extra: { 'authentication.kubernetes.io/pod-name': ['till-0'] },
+  };
+  const log = Array.from({ length: 30 }, (_, at) => [
+    JSON.stringify(sent('till', at, { user, responseStatus: { code: 429 } })),
+    `${time(at)} "HTTP" verb="LIST" URI="/api/v1/pods" latency="1ms" userAgent="till/2.0" audit-ID="till-${at}" apf_pl="narrow" apf_fs="tills" resp=429`,
+  ]);
+  const report = jsonOf(await run(['audit', '-', '-o', 'json'], log.flat().join('\n')));
+  expectShape(report, contract.auditThrottled);
+});
+
 describe('audit --requests', () => {
   const write = { verb: 'patch', requestURI: '/api/v1/namespaces/shop/pods/till' };
   const log = [

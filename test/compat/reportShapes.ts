@@ -234,6 +234,11 @@ export const auditReasons: Shape = {
   findings: [{ ...card, reason: 'string', episodes: [each('string|null', 'since until')] }],
 };
 
+/** The same if the log names the Pods, and the FlowSchema of requests that get 429. */
+export const auditThrottled: Shape = {
+  findings: [each('string', 'workload flowSchema priorityLevel')],
+};
+
 /** The same if something sets the requests of an incident apart from the others. */
 export const auditContrast: Shape = {
   findings: [
@@ -263,7 +268,7 @@ export const auditSkipped: Shape = {
 export const auditRequest: Shape = {
   time: 'string|null',
   ...each('number|null', 'durationMs status'),
-  ...each('string', 'message user program address verb uri auditID'),
+  ...each('string', 'message user program address pod verb uri auditID'),
 };
 
 export const overview: Shape = {

@@ -16,10 +16,17 @@ export interface FlowSchema {
   readonly rules: readonly JsonValue[];
 }
 
-/** What a FlowSchema matches on. The last four are named after the fields of a resource rule. */
-type MatchedRequest = Readonly<
-  Record<'user' | 'verbs' | 'apiGroups' | 'resources' | 'namespaces', string>
-> & { readonly groups: readonly string[] };
+/** What a request is for. The fields are named after those of a rule. */
+type Target =
+  Readonly<Record<'apiGroups' | 'resources' | 'namespaces', string>> | { readonly path: string };
+
+/** What a FlowSchema matches on. */
+interface MatchedRequest {
+  readonly user: string;
+  readonly groups: readonly string[];
+  readonly verb: string;
+  readonly target: Target;
+}
 
 /** Reads the items of a list of FlowSchemas, and sorts them as the server tries them. */
 export const parseFlowSchemas = (items: readonly JsonValue[]): FlowSchema[] =>
@@ -47,25 +54,30 @@ function parseFlowSchema(item: JsonValue): FlowSchema {
 
 /** The flow of a row's requests by these FlowSchemas. Undefined if the log lacks their groups, or their flows differ. */
 export function matchRow(row: TallyRow, schemas: readonly FlowSchema[]): Flow | undefined {
-  const ref = objectRefOfPath(row.uri);
-  if (ref === undefined) return undefined;
-
-  const resources = ref.subresource === '' ? ref.resource : `${ref.resource}/${ref.subresource}`;
-  const target = { verbs: row.shape.verb, apiGroups: ref.group, resources };
-
-  // A row of gets has no namespaces of its own, only its objects.
-  const ofObjects = [...row.objects.keys()].map((object) => object.slice(0, object.indexOf('/')));
-  const namespaces = new Set([ref.namespace, ...row.namespaces.keys(), ...ofObjects]);
-  if (ref.resource === 'namespaces' && ref.name !== '') namespaces.delete('');
-
+  const targets = targetsOf(row);
   const flows = [...row.program.groups].flatMap(([user, groups]) => {
-    const sender = { user, groups: groups.split(NAME_SEPARATOR) };
-    return [...namespaces].map((each) =>
-      match({ ...sender, ...target, namespaces: each }, schemas),
-    );
+    const request = { user, groups: groups.split(NAME_SEPARATOR), verb: row.shape.verb };
+    return targets.map((target) => match({ ...request, target }, schemas));
   });
   const [first] = flows;
   return flows.every((each) => each?.schema === first?.schema) ? first : undefined;
+}
+
+function targetsOf({ uri, namespaces, objects }: TallyRow): Target[] {
+  const ref = objectRefOfPath(uri);
+  if (ref === undefined) return [{ path: uri.replace(/\?.*/, '') }];
+
+  // A row of gets has no namespaces of its own, only its objects.
+  const ofObjects = [...objects.keys()].map((object) => object.slice(0, object.indexOf('/')));
+  const all = new Set([ref.namespace, ...namespaces.keys(), ...ofObjects]);
+
+  // A request for a Namespace is in that namespace. One that creates it is in none.
+  if (ref.resource === 'namespaces') all.delete('');
+  const isCollectionOfNamespaces = ref.resource === 'namespaces' && ref.name === '';
+  const matched = isCollectionOfNamespaces ? [''] : [...all];
+
+  const resources = ref.subresource === '' ? ref.resource : `${ref.resource}/${ref.subresource}`;
+  return matched.map((each) => ({ apiGroups: ref.group, resources, namespaces: each }));
 }
 
 function match(request: MatchedRequest, schemas: readonly FlowSchema[]): Flow | undefined {
@@ -104,24 +116,37 @@ function findLacking(
   const own = rules.filter((rule) => listAt(rule, 'subjects').some((each) => fits(each, request)));
   if (own.length === 0) return undefined;
 
-  const [closest = ['resources']] = own
-    .flatMap((rule) => listAt(rule, 'resourceRules'))
+  const isResource = 'resources' in request.target;
+  const [closest] = own
+    .flatMap((rule) => listAt(rule, isResource ? 'resourceRules' : 'nonResourceRules'))
     .map((rule) => lackingFields(rule, request))
     .sort((a, b) => a.length - b.length);
-  return closest;
+  return closest ?? [isResource ? 'resources' : 'nonResourceURLs'];
 }
 
-function lackingFields(rule: JsonValue, request: MatchedRequest): RuleField[] {
-  const lacks = (field: Exclude<RuleField, 'clusterScope'>): boolean =>
-    !listAt(rule, field).some((each) => each === '*' || each === request[field]);
-  const lacking: RuleField[] = (['resources', 'apiGroups', 'verbs'] as const).filter(lacks);
+function lackingFields(rule: JsonValue, { verb, target }: MatchedRequest): RuleField[] {
+  const has = (field: RuleField, value: string): boolean =>
+    listAt(rule, field).some((each) => each === '*' || each === value);
+  const lacking: RuleField[] = [];
+  if ('path' in target) {
+    const urls = listAt(rule, 'nonResourceURLs');
+    if (!urls.some((url) => coversPath(textAt(url), target.path))) lacking.push('nonResourceURLs');
+  } else {
+    if (!has('resources', target.resources)) lacking.push('resources');
+    if (!has('apiGroups', target.apiGroups)) lacking.push('apiGroups');
 
-  // Not even `namespaces: ["*"]` matches a request for all namespaces.
-  if (request.namespaces === '') {
-    if (valueAt(rule, 'clusterScope') !== true) lacking.push('clusterScope');
-  } else if (lacks('namespaces')) lacking.push('namespaces');
-  return lacking;
+    // Not even `namespaces: ["*"]` matches a request for all namespaces.
+    if (target.namespaces === '') {
+      if (valueAt(rule, 'clusterScope') !== true) lacking.push('clusterScope');
+    } else if (!has('namespaces', target.namespaces)) lacking.push('namespaces');
+  }
+
+  return has('verbs', verb) ? lacking : [...lacking, 'verbs'];
 }
+
+/** A rule's URL also covers the paths below it, with or without `/*`. */
+const coversPath = (url: string, path: string): boolean =>
+  url === path || path.startsWith(url.replace(/\/?\*?$/, '/'));
 
 const accountPrefix = (subject: JsonValue): string =>
   `system:serviceaccount:${textAt(subject, 'serviceAccount', 'namespace')}:`;

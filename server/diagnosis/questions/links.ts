@@ -14,6 +14,7 @@ import {
   isMostOf,
   medianMs,
   rowsOf,
+  totalMs,
   withOutcome,
 } from './rows';
 import { hasRisen, type SenderDemand } from './senderDemand';
@@ -54,13 +55,16 @@ export function linkToThrottling(
     flowDuring(traffic, symptom.episode, input)?.level;
   const level = levelOf(victim);
   const load = [demand.comparedTraffic[0], ...demand.controllerWork].map(({ traffic }) => traffic);
-  const unknown = load.filter((each) => level === undefined || levelOf(each) === undefined);
-  if (level !== undefined && load.some((each) => levelOf(each) === level)) return 'measured';
+  const levels = load.map(levelOf);
+  if (level !== undefined && levels.includes(level)) return 'measured';
+  if (level !== undefined && !levels.includes(undefined)) return undefined;
 
   // Whoever fills a priority level usually gets some of its 429s too.
-  const isThrottledToo = ({ rows, isThrottledElsewhere = false }: Traffic): boolean =>
-    !isThrottledElsewhere && rowsWithin(rows, symptom.episode, input).some(isFlowControlRejection);
-  return unknown.some(isThrottledToo) ? 'guessed' : undefined;
+  const isThrottledToo = [...demand.comparedTraffic, ...demand.controllerWork]
+    .filter(({ traffic }) => !traffic.isThrottledElsewhere)
+    .flatMap(({ traffic }) => rowsWithin(traffic.rows, symptom.episode, input))
+    .some(isFlowControlRejection);
+  return isThrottledToo ? 'guessed' : undefined;
 }
 
 /** Links a load to slow or lost requests. `waitsForEtcd`: the log's annotations say that their time went to etcd. */
@@ -85,8 +89,9 @@ export function linkToSlowness(
   return harmsOnlyItself ? 'measured' : link;
 }
 
-export const usesEtcd = ({ mostAdded }: SenderDemand): boolean =>
-  mostAdded.traits?.source !== 'cache';
+/** Whether a load reaches etcd. The log's annotations overrule our model, since a cache can be off. */
+export const usesEtcd = ({ mostAdded: { traits, waits, rows } }: SenderDemand): boolean =>
+  traits?.source !== 'cache' || isMost(waits.etcd, totalMs(rows));
 
 /**
  * Links a load to trouble of the whole server, if it kept the server busy. `commonWaitMs` is how long

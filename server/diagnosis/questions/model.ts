@@ -90,8 +90,9 @@ export interface ListCost {
   readonly isWide: boolean;
 }
 
-/** A field of a FlowSchema's resource rule. */
-export type RuleField = 'verbs' | 'apiGroups' | 'resources' | 'namespaces' | 'clusterScope';
+/** A field of a FlowSchema's rule. */
+export type RuleField =
+  'verbs' | 'apiGroups' | 'resources' | 'namespaces' | 'clusterScope' | 'nonResourceURLs';
 
 /** A FlowSchema that names the sender's account, and why the server did not choose it. */
 export interface FlowMismatch {

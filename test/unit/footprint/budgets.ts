@@ -61,6 +61,12 @@ const LARGEST: ByRole<RegExp> = [REFUSED, /events has the most objects/, /pods t
 const adminSees = (result: RegExp): ByRole<RegExp> => [REFUSED, REFUSED, result];
 const inTerminal = (line: string) => ({ action: `etcd-list ${line}`, steps: [command(line)] });
 
+const NO_FLOW_SCHEMAS = /(?=.*poller is throttled)(?=.*FlowSchemas could not be read)/;
+const WITH_429S: Pick<Budget, 'most' | 'shows'> = {
+  most: { requests: 3, refused: [2, 2, 0], metrics: 1 },
+  shows: [NO_FLOW_SCHEMAS, NO_FLOW_SCHEMAS, /FlowSchema global-default/],
+};
+
 const WORK = [
   openPanel,
   typeSelector('pods', 'labelSelector', 'app=w'),
@@ -369,9 +375,15 @@ const EDITOR: Budget[] = [
   {
     action: 'open an audit log',
     after: [connect],
-    steps: [openAuditLog],
+    steps: [openAuditLog('audit.jsonl')],
     most: { requests: [3, 12, 12], refused: [2, 1, 0], metrics: 1 },
     shows: /(?=.*poller).*would list Secrets/,
+  },
+  {
+    action: 'open an audit log with 429s',
+    after: [connect],
+    steps: [openAuditLog('throttled.jsonl')],
+    ...WITH_429S,
   },
   {
     action: 'work for half an hour',
@@ -495,6 +507,7 @@ const COMMANDS: Budget[] = [
     },
     shows: LARGEST,
   },
+  { ...inTerminal('audit throttled.jsonl'), ...WITH_429S },
   {
     ...inTerminal('audit audit.jsonl'),
     most: { requests: [3, 12, 12], refused: [2, 1, 0], metrics: 1 },

@@ -19,7 +19,21 @@ const FORBIDDEN = refusal(403, 'Forbidden');
 const NOT_FOUND = refusal(404, 'NotFound');
 
 const SYSTEM_NAMESPACES = ['default', 'kube-node-lease', 'kube-public', 'kube-system'];
-const STORED = [...SYSTEM_NAMESPACES.map((name) => namespace(name)), ...OBJECTS];
+const FLOW_SCHEMA = {
+  apiVersion: 'flowcontrol.apiserver.k8s.io/v1',
+  kind: 'FlowSchema',
+  metadata: { name: 'global-default' },
+  spec: {
+    priorityLevelConfiguration: { name: 'global-default' },
+    rules: [
+      {
+        subjects: [{ kind: 'Group', group: { name: 'system:authenticated' } }],
+        resourceRules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], clusterScope: true }],
+      },
+    ],
+  },
+};
+const STORED = [...SYSTEM_NAMESPACES.map((name) => namespace(name)), FLOW_SCHEMA, ...OBJECTS];
 
 /** A real server has two versions of this group, and each takes a request. */
 const AUTOSCALING = json({

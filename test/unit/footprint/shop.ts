@@ -42,8 +42,8 @@ export const OBJECTS: readonly KubeJson[] = [
 ];
 
 /** Lists that are slow enough for `audit` to try their selector. */
-const loggedLists = (resource: string): string[] =>
-  times(3, (i) =>
+const loggedLists = (resource: string, count = 3, more = {}): string[] =>
+  times(count, (i) =>
     JSON.stringify({
       kind: 'Event',
       apiVersion: 'audit.k8s.io/v1',
@@ -57,8 +57,15 @@ const loggedLists = (resource: string): string[] =>
       responseStatus: { code: 200 },
       requestReceivedTimestamp: `2026-03-04T08:00:0${i}.000000Z`,
       stageTimestamp: `2026-03-04T08:00:0${i}.600000Z`,
+      ...more,
     }),
   );
+
+const THROTTLED = {
+  requestURI: '/api/v1/pods',
+  user: { username: 'ann', groups: ['system:authenticated'] },
+  responseStatus: { code: 429 },
+};
 
 const serviceIn = (name: string): string =>
   stringify(service('web', { app: 'web' }, { namespace: name }));
@@ -70,5 +77,6 @@ export const FILES = {
   'events.etcdlist': 'list events -n shop --field-selector type=Warning\n',
   'secrets.etcdlist': 'list secrets -l app=web\n',
   'secrets.sh': 'kubectl get secrets -A -l app=web\n',
-  'audit.jsonl': `${['secrets', 'pods'].flatMap(loggedLists).join('\n')}\n`,
+  'audit.jsonl': `${['secrets', 'pods'].flatMap((each) => loggedLists(each)).join('\n')}\n`,
+  'throttled.jsonl': `${loggedLists('pods', 10, THROTTLED).join('\n')}\n`,
 };

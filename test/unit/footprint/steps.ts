@@ -154,10 +154,10 @@ export const hoverToken = (before: string): Step =>
     character: before.length + 9,
   }));
 
-export const openAuditLog: Step = {
+export const openAuditLog = (name: FileName): Step => ({
   covers: ['etcdList/audit'],
-  run: ({ client, folder }) => auditPage(join(folder, 'audit.jsonl'))(client),
-};
+  run: ({ client, folder }) => auditPage(join(folder, name))(client),
+});
 
 const uriOf = ({ folder }: User, name: FileName): string => pathToFileURL(join(folder, name)).href;
 

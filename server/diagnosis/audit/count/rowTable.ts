@@ -99,6 +99,17 @@ export class RowTable {
     return this.rows.get(rowKey(program, withAnyValues(shape)));
   }
 
+  /** Finds the row of a request without a user; undefined unless exactly one fits. */
+  findAt(address: string, userAgent: string, shape: RequestShape): TallyRow | undefined {
+    const rows = new Set<TallyRow>();
+    for (const { program } of this.senders.get(userAgent)?.values() ?? []) {
+      const row = program.addresses.has(address) ? this.find(program, shape) : undefined;
+      if (row !== undefined) rows.add(row);
+    }
+
+    return rows.size === 1 ? [...rows][0] : undefined;
+  }
+
   row(program: Program, shape: RequestShape, uri: string): TallyRow {
     const known = this.find(program, shape);
     if (known !== undefined) return known;

@@ -152,7 +152,9 @@ export class RequestTally implements JoinedRequests {
     // Only the server's own log has the flow, and the audit log may have been read first.
     if (request.flow === undefined || !this.isInWindow(startOf(request))) return;
 
-    const row = this.findRow(request);
+    // That log has no users, so only the address tells apart the programs of one user agent.
+    const { shape } = requestShapeOf(request);
+    const row = this.findRow(request) ?? this.table.findAt(request.address, request.agent, shape);
     if (row !== undefined) this.table.names.add(row.flows, request.flow, MAX_FLOWS);
   }
 

@@ -2,7 +2,12 @@
 import { lowerFirst } from '#common/text/sentences';
 import type { AuditFinding, FindingKind } from '#protocol/reports/audit';
 import { MAX_FIGURES, MAX_TITLE_WORDS } from '#protocol/wording/cardText';
-import { countSenders, symptomsOf, type ServerCause } from '#diagnosis/questions/causes';
+import {
+  countSenders,
+  symptomsOf,
+  type Cause,
+  type ServerCause,
+} from '#diagnosis/questions/causes';
 import {
   describeRestart,
   describeServerCause,
@@ -15,7 +20,7 @@ import type { CountedRow, Period } from '#diagnosis/questions/model';
 import { byTime } from '#diagnosis/questions/periods';
 import { rowsOf } from '#diagnosis/questions/rows';
 import { fewVictims, statedCause, type StatedCause } from '#diagnosis/questions/statedCauses';
-import type { Affected } from '#diagnosis/questions/symptoms';
+import type { Affected, Symptom } from '#diagnosis/questions/symptoms';
 import { reasonById, stated as statedReason } from '#diagnosis/reasons/findReason';
 import { advice } from './advise';
 import { briefName, fitTitle } from './cardWords';
@@ -61,9 +66,7 @@ export function describeFinding(cause: RecurringCause, report: FindingContext): 
   const kind = requests[0] && kindText(context.rowOf(requests[0].traffic).shape.resource);
   const objectLine = object ? `Most of the requests are for ${kind} ${object}.` : '';
   const compared = contrast && describeComparison(contrast, context);
-  const throttling = isProgramInIncident
-    ? symptomsOf(cause).find((each) => each.kind === 'throttled')
-    : undefined;
+  const throttling = ownThrottling(cause);
   const flow = throttling && describeFlow(throttling, context);
   const lines = [
     ...evidence,
@@ -219,4 +222,12 @@ function serverFinding(
     advice: advice(adviceText),
     uri: null,
   };
+}
+
+/** The 429s of the finding's own program. A culprit's victims may have another FlowSchema. */
+function ownThrottling(cause: Cause): Symptom | undefined {
+  const throttled = symptomsOf(cause).filter(({ kind }) => kind === 'throttled');
+  if (cause.kind === 'victim') return throttled[0];
+  if (cause.kind !== 'client') return undefined;
+  return throttled.find(({ affected }) => affected[0].traffic.sender === cause.demand.sender);
 }

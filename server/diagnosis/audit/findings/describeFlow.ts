@@ -19,6 +19,7 @@ const MISMATCHES: Readonly<Record<FlowMismatch['why'], string>> = {
   resources: 'lacks their resource',
   apiGroups: 'lacks their API group',
   verbs: 'lacks their verb',
+  nonResourceURLs: 'lacks their non-resource URL',
   level: 'refers to a priority level that does not exist',
   precedence: 'comes later by matchingPrecedence',
 };

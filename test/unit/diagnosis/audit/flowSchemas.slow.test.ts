@@ -50,7 +50,12 @@ const schemaOf = ({
   spec: {
     matchingPrecedence: precedence,
     priorityLevelConfiguration: { name: level },
-    rules: [{ subjects: [subject], resourceRules: [rule] }],
+    rules: [
+      {
+        subjects: [subject],
+        ['nonResourceURLs' in rule ? 'nonResourceRules' : 'resourceRules']: [rule],
+      },
+    ],
   },
   status: { conditions: [{ type: 'Dangling', status: isDangling ? 'True' : 'False' }] },
 });
@@ -117,6 +122,14 @@ describe('without priority levels', () => {
     expect(await findingsOn([hog('yard'), rejected, wren()])).toMatchObject(blamed('guessed'));
   });
 
+  it('guesses the same if other requests of that client get 429', async () => {
+    const rejected = { ...hog('yard', { code: 429 }), request: 'get /api/v1/nodes/a', every: 2 };
+    expect(await ofWren([hog('yard'), rejected, wren()])).toMatchObject({
+      causedBy: 'hog',
+      basis: 'guessed',
+    });
+  });
+
   it('only guesses that a change of a FlowSchema is the cause', async () => {
     const request = 'patch /apis/flowcontrol.apiserver.k8s.io/v1/flowschemas/other';
     const change = { program: 'syncer', request, from: 280, to: 281, every: 1 };
@@ -132,6 +145,7 @@ describe("with the levels of the server's own log", () => {
     ]);
     expect(findings).toMatchObject(blamed('measured'));
     expect(findings[1]).toMatchObject({ flowSchema: 'b', priorityLevel: 'narrow' });
+    expect(findings[0]?.flowSchema).toBeUndefined();
   });
 
   it('does not blame a client of another level, even if it gets 429 too', async () => {
@@ -154,18 +168,23 @@ describe("with the levels of the server's own log", () => {
     expect([finding.causedBy, finding.priorityLevel]).toEqual([undefined, undefined]);
   });
 
-  it('takes them from that log after the audit log of the same requests', async () => {
-    const events = [...atRest(600), hog('yard'), wren()].flatMap(traffic);
-    const lines = events.map((each) => ({
-      ...each,
-      user: '',
-      groups: undefined,
-      flow: 'narrow/all',
-    }));
-    expect((await auditEvents([...events, ...lines])).report.findings).toMatchObject(
-      blamed('measured'),
-    );
-  });
+  it.each(['hog', 'manager'])(
+    'takes them from that log after the audit log of %s',
+    async (program) => {
+      const twin = { ...hog('mill', { address: '10.9.9.9' }), program, from: 0, to: 1 };
+      const events = [...atRest(600), twin, { ...hog('yard'), program }, wren()].flatMap(traffic);
+      const lines = events.map((each) => ({
+        ...each,
+        user: '',
+        groups: undefined,
+        flow: 'narrow/all',
+      }));
+      expect((await auditEvents([...events, ...lines])).report.findings).toMatchObject([
+        { program, severity: 'error', basis: 'measured' },
+        { program: 'wren', causedBy: expect.stringContaining(program) as unknown },
+      ]);
+    },
+  );
 });
 
 describe("with the cluster's FlowSchemas", () => {
@@ -202,6 +221,37 @@ describe("with the cluster's FlowSchemas", () => {
   ])('matches a FlowSchema by %s', async (_, more) => {
     const own = { name: 'birds', level: 'wide', subject: WREN, ...more };
     expect(await ofWren([wren()], cluster(MILLERS, own))).toMatchObject({ flowSchema: 'birds' });
+  });
+
+  it.each([
+    ['*', 'birds'],
+    ['/openapi/v3', 'birds'],
+    ['/openapi', 'birds'],
+    ['/openapi/*', 'birds'],
+    ['/open', undefined],
+    ['/openapi/v3/*', undefined],
+  ])('matches /openapi/v3 against the non-resource URL %s', async (url, name) => {
+    const rule = { verbs: ['get'], nonResourceURLs: [url] };
+    const own = { name: 'birds', level: 'wide', subject: WREN, rule };
+    const finding = await ofWren([wren({}, 'get /openapi/v3?timeout=32s')], cluster(own));
+    expect(finding.flowSchema).toBe(name);
+  });
+
+  it.each([
+    ['get /api/v1/namespaces/a', 'birds'],
+    ['patch /api/v1/namespaces/a', 'birds'],
+    ['create /api/v1/namespaces', 'millers'],
+  ])('finds the namespace of %s as the server does', async (request, name) => {
+    const objectRef = {
+      group: '',
+      resource: 'namespaces',
+      subresource: '',
+      namespace: '',
+      name: 'a',
+    };
+    const own = { name: 'birds', level: 'wide', subject: WREN, rule: ANY };
+    const finding = await ofWren([wren({ objectRef }, request)], cluster(MILLERS, own));
+    expect(finding.flowSchema).toBe(name);
   });
 
   it('does not match the accounts of another namespace', async () => {

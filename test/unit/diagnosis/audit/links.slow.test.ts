@@ -61,11 +61,13 @@ describe('slow answers', () => {
   });
 
   it.each([
-    [`${PODS}?resourceVersion=0`, 'etcd', 'warning measured'],
-    ['list /api/v1/events', 'visitor', 'error guessed'],
+    [`${PODS}?resourceVersion=0`, 0, 'etcd', 'warning measured'],
+    [PODS, 880, 'etcd', 'warning measured'],
+    [PODS, 3800, 'visitor', 'error guessed'],
+    ['list /api/v1/events', 0, 'visitor', 'error guessed'],
   ])(
-    'that wait for etcd are judged beside a client that keeps sending %s',
-    async (request, first, expected) => {
+    'that wait for etcd are judged beside a client that keeps sending %s, with %d ms in etcd',
+    async (request, etcd, first, expected) => {
       const events = slowServer(900)
         .flatMap(traffic)
         .map((each) => {
@@ -74,7 +76,11 @@ describe('slow answers', () => {
             ? { ...each, latencies: { etcd: 880, queue: 0, serialize: 0, write: 0 } }
             : each;
         });
-      const { report } = await auditEvents([...events, ...traffic(visitor({ request, ms: 4000 }))]);
+      const more = { latencies: { etcd, queue: 0, serialize: 0, write: 0 } };
+      const { report } = await auditEvents([
+        ...events,
+        ...traffic(visitor({ request, ms: 4000, more })),
+      ]);
       expect([report.findings[0]?.program, verdictOn(report)]).toEqual([first, expected]);
     },
   );
