@@ -300,6 +300,12 @@ describe("the Pod's name in an event", () => {
     expect([fromEventLine(line), fromAuditEvent(event)]).toMatchObject([{ pod }, { pod }]);
   });
 
+  it('is left out for an impersonated user, whose namespace may be another', () => {
+    const event = JSON.parse(lineWith('placer-0')) as Record<string, unknown>;
+    const impersonatedUser = { username: 'system:serviceaccount:yard:other' };
+    expect(fromAuditEvent({ ...event, impersonatedUser })).toMatchObject({ pod: undefined });
+  });
+
   it('is in --requests, but not in its CSV', async () => {
     const print = async (...flags: string[]) =>
       (await runCommand(['audit', '-', '--requests', ...flags], { input: lineWith('placer-0') }))
