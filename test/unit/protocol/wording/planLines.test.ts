@@ -98,3 +98,12 @@ it('marks an estimate with ~ only if it is within a factor of two', () => {
   expect(amountText({ likely: 400, low: 199, high: 800 })).toBe('199 to 800');
   expect(amountText({ likely: 400, low: 200, high: 801 })).toBe('200 to 801');
 });
+
+it.each([
+  ['refused', 'not read'],
+  ['otherServer', 'not read'],
+  ['otherEtcd', 'keys unknown'],
+] as const)('labels the arrow of a lane that is unknown for %s: %s', (why, label) => {
+  const plan: CostPlan = { ...onEtcd, yours: { ...server, lane: { is: 'unknown', why } } };
+  expect(drawPlan(plan, { columns: 100 })?.[0]).toContain(`┈ ${label} ┈`);
+});
