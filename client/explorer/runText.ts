@@ -5,6 +5,7 @@ import { rowsCostText } from '#protocol/wording/costText';
 import { notCountedText } from '#protocol/costs/listCost';
 import type { HistoryEntry } from '#protocol/model';
 import { selectionText } from '#protocol/wording/queryText';
+import { workedOutPlan } from '#protocol/costs/etcdCost';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed } from '#protocol/costs/served';
 import { yourSentence } from '#protocol/wording/planSentences';
@@ -83,7 +84,8 @@ export function runTexts(
 
 /** What the run costs the user's API server. Empty if that is unknown. */
 function yourServerText({ total, etcdCost }: HistoryEntry): string {
-  const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done' });
+  const measured = measuredPlan({ total, state: 'done' });
+  const plan = workedOutPlan(etcdCost, measured) ?? measured;
   const { yours } = plan;
   return yours && yours.lane.is !== 'unknown' ? yourSentence(plan, yours) : '';
 }

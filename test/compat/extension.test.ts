@@ -497,9 +497,10 @@ describe("the state of the panel's tab", () => {
   });
 
   // The sample is from the same window as storage-1.3.0.json.
-  it("of 1.3.0 restores a context's bars without its guess of who served them, and a pinned run on an etcd", () => {
+  it("of 1.3.0 restores a context's scanned objects, and a pinned run on an etcd", () => {
     const { run, pinned } = open(panelStates['1.3.0']);
-    expect(planText(run!)).toBe('keys unknown → 5 Pods · 7.2 kB · 90 ms');
+    expect(planText(run!)).toBe('0 keys · by default → 5 Pods · 7.2 kB · 90 ms');
+    expect(figuresOf(run!).scanned).toBe(60);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 25].map((keys) => ({ keys })),
@@ -514,7 +515,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.4.0.json.
   it("of 1.4.0 restores a run on a context, and the user's pin of a run on an etcd", () => {
     const { run, pinned, isPinAutomatic } = open(panelStates['1.4.0']);
-    expect(planText(run!)).toMatch(/^keys unknown → 5 Pods · /);
+    expect(figuresOf(run!).scanned).toBe(60);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 25].map((keys) => ({ keys })),
@@ -526,7 +527,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.5.0.json.
   it('of 1.5.0 restores a run on a context whose last page is short, and a pinned run', () => {
     const { run, pinned } = open(panelStates['1.5.0']);
-    expect(planText(run!)).toMatch(/^keys unknown → \d+ Pods · /);
+    expect(figuresOf(run!).scanned).toBe(147);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 40, 72].map((keys) => ({ keys })),

@@ -1,7 +1,8 @@
 /** What is worked out after a run: its cost plan, and on a context the pages that it would take from etcd. */
 import * as v from 'valibot';
 import { flag, listOf, record, type TypeOf } from '../messages/schema';
-import { CostPlan } from './costPlan';
+import { CostPlan, isKnown } from './costPlan';
+import { olderCostMembers, olderServer } from './olderCost';
 import { WorkedOut, type EtcdPages } from './served';
 import { ownRequestsText } from '../wording/workedOutText';
 
@@ -11,6 +12,7 @@ export const EtcdCost = record({
   /** Absent in the runs that version 1.6.0 and earlier stored, and if an earlier page is lost. */
   plan: v.exactOptional(CostPlan),
   isMetricsForbidden: v.exactOptional(flag),
+  ...olderCostMembers,
 });
 export type EtcdCost = TypeOf<typeof EtcdCost>;
 
@@ -31,6 +33,20 @@ export function joinEtcdPages(lists?: readonly WorkedOut[]): EtcdPages | undefin
     evaluated: all.reduce((sum, { evaluated }) => sum + evaluated, 0),
     pages: all.every(({ pages }) => pages.length > 0) ? all.flatMap(({ pages }) => pages) : [],
   };
+}
+
+/** A run's plan. For a run that an earlier release stored, it adds that one's figures to what the run `measured`. */
+export function workedOutPlan(
+  cost: EtcdCost | undefined,
+  measured: CostPlan,
+): CostPlan | undefined {
+  if (cost === undefined || cost.plan) return cost?.plan;
+
+  // The server's counters beat any figure that was worked out.
+  if (isKnown(measured.yours?.lane)) return undefined;
+
+  const yours = olderServer(cost, joinEtcdPages(cost.lists));
+  return yours && { ...measured, yours };
 }
 
 /** `2 one-row requests of our own (2.1 kB)`; empty if none. */

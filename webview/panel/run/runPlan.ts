@@ -3,6 +3,7 @@ import { cellText } from '#common/text/escape';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { findOwnFilter } from '#common/text/listFilters';
 import { isKnown, type CostPlan, type Lane, type YourServer } from '#protocol/costs/costPlan';
+import { workedOutPlan } from '#protocol/costs/etcdCost';
 import { measuredPlan, missingLane } from '#protocol/costs/measuredPlan';
 import { isRunning, progressOf, wholeEtcdCost, type Run } from './run';
 
@@ -31,7 +32,7 @@ export function planOfRun(run: Run): CostPlan {
   const measured = measuredSoFar(run);
   if (!hasYourServer(run)) return measured;
 
-  const worked = wholeEtcdCost(run)?.plan;
+  const worked = workedOutPlan(wholeEtcdCost(run), measured);
   if (worked) return { ...worked, ...measured, ...lanesOf(worked, measured) };
 
   // While Next page runs, the earlier pages still name the server and show whether it has a second lane.

@@ -39,6 +39,10 @@ const KEPT_TEXTS: ReadonlySet<string> = new Set([
   'code',
   'whyUncounted',
   'why',
+  // Of a run that 1.6.0 stored. A placeholder for `basis` would make the whole run invalid.
+  'basis',
+  'from',
+  'to',
 ]);
 
 /**
