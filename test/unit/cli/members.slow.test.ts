@@ -149,6 +149,15 @@ it('names different clusters first, and prints no command that could reach the w
   expect(await run('overview', '--anonymize', second)).not.toMatch(/beef|127\.0\.0\.1/);
 });
 
+it('doctor fails for different clusters, and counts no members across them', async () => {
+  const other = await serve(advertising([], [], []), [], { clusterId: 7n, memberId: 2n });
+  const { etcd } = await serve(advertising([], [], []));
+  const endpoints = `--endpoints=${etcd.endpoint},${other.etcd.endpoint}`;
+  const { code, stdout, stderr } = await runCommand(['doctor', endpoints, '--dial-timeout=30s']);
+  expect(code).toBe(1);
+  expect(stdout + stderr).not.toContain('3 members');
+});
+
 it('names the member that raised an alarm', async () => {
   const { etcd, run } = await serve(advertising([], []), ['memberID:1 alarm:CORRUPT']);
   for (const words of ['usage', 'usage -o csv', 'usage -o json', 'overview'])

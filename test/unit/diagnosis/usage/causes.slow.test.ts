@@ -183,6 +183,21 @@ describe('the first sentence', () => {
     expect(remedies[0]?.text).toContain(`--history-max ${max} `);
   });
 
+  it.each([
+    [10, 30, true],
+    [30, 10, false],
+  ])(
+    'names a small share of %d Helm releases of %d revisions: %s',
+    async (count, each, isNamed) => {
+      times(count * each, (i) => {
+        const name = `sh.helm.release.v1.app.v${Math.floor(i / count) + 1}`;
+        put(`/registry/secrets/team-${i % count}/${name}`, 'x'.repeat(20_000));
+      });
+      times(1000, (i) => put(`/registry/pods/n${i % 50}/p${i}`, 'x'.repeat(25_000)));
+      expect((await explain()).text.includes('Helm releases')).toBe(isNamed);
+    },
+  );
+
   it('advises no limit for Helm releases of two revisions', async () => {
     times(600, (i) =>
       put(`/registry/secrets/a/sh.helm.release.v1.r${i >> 1}.v${i}`, 'x'.repeat(1e4)),
