@@ -241,7 +241,9 @@ function split(
   const wasFine = (row: ComparedRow): boolean =>
     (row.outcome === 'served' || row.outcome === 'refused') && !wasSlow(row) && !suffers(row);
 
-  const suffering = all.filter(suffers);
+  // A scrape of /metrics or an exec may take long on a healthy server, so its duration is no symptom.
+  const isExpectedLong = (row: ComparedRow): boolean => isByDuration && row.shared.access === '';
+  const suffering = all.filter((row) => suffers(row) && !isExpectedLong(row));
 
   // The duration of a watch says nothing, and a list may take long on a healthy server.
   const skipped = new Set(kind === 'slow' ? ['watch', 'list'] : ['watch']);

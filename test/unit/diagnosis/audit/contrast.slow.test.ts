@@ -79,6 +79,15 @@ describe('slow requests', () => {
     ]);
   });
 
+  it.each(['etcd-list', 'prometheus'])(
+    'do not include the slow scrapes of /metrics by %s',
+    async (program) => {
+      const scrapes = habit(program, 'get /metrics', { from: FROM, to: TO, every: 5, ms: 2000 });
+      const { findings } = await reportOn([...slowing(/patch .*shop/), scrapes]);
+      expect(findings).toMatchObject([{ title: 'Only writes in the namespace shop are slow' }]);
+    },
+  );
+
   it('do not accuse the mutating webhook that they passed, if nothing measured its time', async () => {
     const { findings, episodes } = await reportOn(THROUGH);
     expect(findings).toMatchObject([
