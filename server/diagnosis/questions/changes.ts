@@ -76,6 +76,10 @@ export interface RateChange {
   readonly time: number;
 }
 
+/** Whether the traffic rose, or the input has no earlier time to compare it with. */
+export const mayBeNew = ({ hasRisen, before }: RateChange): boolean =>
+  hasRisen || before === undefined;
+
 /** The seconds of work beyond the earlier rate. */
 export const extraWork = ({ work, extraShare }: RateChange): number => work * extraShare;
 

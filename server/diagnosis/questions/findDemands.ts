@@ -10,7 +10,14 @@
  */
 import { groupBy } from '#common/collections/groupBy';
 import { sum } from '#common/collections/sum';
-import { compareRate, extraWork, workOf, type PricedInput, type RateChange } from './changes';
+import {
+  compareRate,
+  extraWork,
+  mayBeNew,
+  workOf,
+  type PricedInput,
+  type RateChange,
+} from './changes';
 import { Controllers, triggersControllers, type ControllerWork } from './creditControllers';
 import { EpisodeIndex, type HasEpisode } from './episodeIndex';
 import { episodeOf, findRises, type Episode } from './episodes';
@@ -84,9 +91,6 @@ export function findDemands(input: PricedInput, incidents: readonly HasEpisode[]
 
   return demands;
 }
-
-/** Whether the traffic rose, or the input has no earlier time to compare it with. */
-const mayBeNew = ({ hasRisen, before }: RateChange): boolean => hasRisen || before === undefined;
 
 /** Scores a load. Queues grow with the square of the load, so a short, heavy load ranks above a long, light one. */
 export function intensityOf({ work, episode }: Pick<Stretch, 'work' | 'episode'>): number {

@@ -3,7 +3,7 @@
  * nobody. Without a link, the incident and the sender's waste stay two separate facts.
  */
 import { sum } from '#common/collections/sum';
-import { extraCount, secondsOf, type RateChange } from './changes';
+import { extraCount, mayBeNew, secondsOf, type RateChange } from './changes';
 import { isForOneObject } from './latency';
 import type { CountedInput, Flow, Period, Traffic } from './model';
 import { rowsWithin } from './periods';
@@ -101,7 +101,8 @@ export function linkByTime(demand: SenderDemand, commonWaitMs = 0): Link | undef
   const { comparedTraffic, controllerWork, episode, extraTime, work } = demand;
   const [top] = comparedTraffic;
   if (isTimed(top)) {
-    const waitedSeconds = (sum([top, ...controllerWork].map(extraCount)) * commonWaitMs) / 1000;
+    const added = [...comparedTraffic.filter(mayBeNew), ...controllerWork];
+    const waitedSeconds = (sum(added.map(extraCount)) * commonWaitMs) / 1000;
 
     // Whatever they waited, the requests needed at least their estimated work.
     const ownSeconds = Math.max(extraTime - waitedSeconds, Math.min(extraTime, work));

@@ -85,6 +85,16 @@ describe('slow answers', () => {
     },
   );
 
+  it.each([
+    [1500, 'error guessed'],
+    [6000, 'error measured'],
+  ])('of 1.5 s are judged beside three kinds of list that take %d ms', async (ms, expected) => {
+    const lists = ['pods', 'secrets', 'configmaps'].map((resource) =>
+      visitor({ request: `list /api/v1/${resource}`, ms }),
+    );
+    expect(verdictOn(await reportOn([...slowServer(1500), ...lists]))).toBe(expected);
+  });
+
   describe('in a log that is cut to them', () => {
     const cut = { since: START + 310_000, until: START + 395_000 };
     const request = 'patch /apis/example.com/v1/looms/main?dryRun=All';
