@@ -42,7 +42,10 @@ async function measure(source: Source, plan: UsagePlan, context: Context): Promi
 
   const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
   notes.clearStatus();
-  if (usage.resources.length === 0 && !usage.isNarrowed) await noteEmptyRoot(source, context);
+
+  // With different clusters, an empty member is the likelier cause, and the report starts with that.
+  const mayHaveOtherRoot = usage.resources.length === 0 && !usage.isNarrowed && !usage.split;
+  if (mayHaveOtherRoot) await noteEmptyRoot(source, context);
   if (output === 'csv') noteLeftOut(usage, context);
   const report = etcdReport(usage, { top, isVerbose });
   const formats = {

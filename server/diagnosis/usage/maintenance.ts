@@ -125,6 +125,7 @@ function defragmentStep(members: readonly ClusterMember[], first: string): Advic
   const sentences = [
     `Defragment each member in turn${order}. It answers no requests meanwhile.`,
     BEFORE_DEFRAGMENTING,
+    isAdvertised && 'If a member is down, bring it back first, or all requests may stall.',
     isAdvertised && 'These are the addresses that the members advertise.',
     new Set(known.map(({ url }) => url)).size < known.length &&
       `Some are the same, so run each command on the host of its member: ${known.map(({ id }) => id).join(', ')}.`,

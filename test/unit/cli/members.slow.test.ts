@@ -146,6 +146,7 @@ it('names different clusters first, and prints no command that could reach the w
   const usage = await run('usage', second);
   expect(usage).toMatch(/^✕ the endpoints belong to different clusters/);
   expect(usage).not.toContain('etcdctl');
+  expect(usage).not.toContain('--root');
   expect(await run('overview', '--anonymize', second)).not.toMatch(/beef|127\.0\.0\.1/);
 });
 

@@ -130,6 +130,7 @@ it.each<[string, number, Partial<EtcdUsage>]>([
 it('says to check the unread members first only if those that were read need no repair', () => {
   const { remedies, findings } = throughEtcd(SMALL, { members: [unread] }, true);
   expect(remedies[0]?.text).toContain('Check the others first');
+  expect(remedies.at(-1)?.text).toContain('If a member is down, bring it back first');
   expect(findings[0]?.nextStep).toMatch(/^Check the other members first\. Check that compaction/);
   expectShortCards(findings);
 
