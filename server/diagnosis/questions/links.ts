@@ -23,6 +23,8 @@ import { BUSY_SHARE } from './tuning';
 
 /** A loop that waits for each answer has one request in flight, however slow the server is. */
 const FLOOD_IN_FLIGHT = 2;
+/** Requests a second, as client-go allows by default. Fewer reads of the cache pile up in any stall. */
+const FLOOD_RATE = 5;
 
 /** How well the input shows that a sender's load did the harm. */
 export type Link = 'measured' | 'guessed';
@@ -82,11 +84,19 @@ export function linkToSlowness(
   if (waitsForEtcd) return link && usesEtcd(demand) ? 'guessed' : undefined;
 
   // Requests that take as long as everybody's may only have waited, but a flood of them looks the same.
-  const isFlood = demand.extraTime >= FLOOD_IN_FLIGHT * secondsOf(demand.episode);
-  if (link === undefined) return isFlood ? 'guessed' : undefined;
+  if (link === undefined) return isFlood(demand) ? 'guessed' : undefined;
 
   const harmsOnlyItself = ownCount(demand, symptom) === symptom.count;
   return harmsOnlyItself ? 'measured' : link;
+}
+
+function isFlood(demand: SenderDemand): boolean {
+  const { comparedTraffic, controllerWork, episode, extraTime } = demand;
+  const seconds = secondsOf(episode);
+  if (extraTime < FLOOD_IN_FLIGHT * seconds) return false;
+
+  const added = sum([...comparedTraffic.filter(mayBeNew), ...controllerWork].map(extraCount));
+  return usesEtcd(demand) || added >= FLOOD_RATE * seconds;
 }
 
 /** Whether a load reaches etcd. The log's annotations overrule our model, since a cache can be off. */

@@ -49,7 +49,13 @@ describe('slow answers', () => {
     ['keeps the server busy', 300, { ms: 2500 }, 'error measured'],
     ['takes a small part of the time', 300, { ms: 600 }, 'warning measured'],
     ['only waits like everybody', 1500, { ms: 1700 }, 'warning measured'],
-    ['has many requests waiting at once', 1500, { ms: 1500, every: 0.25 }, 'error guessed'],
+    [
+      'has many requests waiting at once',
+      1500,
+      { request: `get ${MILL}/configmaps/a?resourceVersion=0`, ms: 1500, every: 0.05 },
+      'error guessed',
+    ],
+    ['has a few requests pile up in a stall', 9000, { ms: 9000, every: 0.5 }, 'warning measured'],
     [
       'opens watches',
       300,
@@ -86,7 +92,7 @@ describe('slow answers', () => {
   );
 
   it.each([
-    [1500, 'error guessed'],
+    [1500, 'warning measured'],
     [6000, 'error measured'],
   ])('of 1.5 s are judged beside three kinds of list that take %d ms', async (ms, expected) => {
     const lists = ['pods', 'secrets', 'configmaps'].map((resource) =>
