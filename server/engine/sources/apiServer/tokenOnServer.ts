@@ -85,10 +85,10 @@ async function isEventToken(server: ServerLookup, token: TokenPosition): Promise
   const path = lastKey.includes('/')
     ? lastKey
     : `${server.context.defaultNamespace ?? 'default'}/${lastKey}`;
+  const get: GetPath = (url, options) => server.get(url, { ...options, isSideQuestion: true });
   try {
-    return (
-      (await objectExists(server, { resource: 'events', path }, token.resourceVersion)) === true
-    );
+    const event = { resource: 'events', path };
+    return (await objectExists({ ...server, get }, event, token.resourceVersion)) === true;
   } catch (error) {
     // The first answer stays, and says what it is about.
     if (classifyRefusal(error) === undefined && !(error instanceof ClusterError)) throw error;

@@ -24,6 +24,8 @@ export interface GetOptions {
   readonly connection?: number;
   /** Do not send it again after a `Retry-After`. kubectl does so anyway. */
   readonly noRetries?: boolean;
+  /** An answer that we already have waits for this one, so a reset is repeated without the usual second. */
+  readonly isSideQuestion?: boolean;
   /** Read the body of a reply with this status too. With kubectl, the `StatusError` has it. */
   readonly alsoStatus?: number;
   /** Called when the login is done and the wait for the server begins. kubectl does not show that. Gets the server's refusal of the try before. */
