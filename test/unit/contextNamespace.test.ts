@@ -89,7 +89,7 @@ describe('the command line', () => {
     const file = 'kubectl get pods\n### Nodes\nkubectl get nodes\nkubectl get pods --token=hunter2';
     const { stderr } = await run('run - --context team', file);
     expect(stderr).toMatch(
-      / ~3 +░+ +3 +~0 +\d+ B +kubectl get pods\n.* failed .* Nodes\n.* not run .* kubectl get pods --token=(?!hunter2)/,
+      / 3 +░+ +3 +0 +\d+ B +kubectl get pods\n.* failed .* Nodes\n.* not run .* kubectl get pods --token=(?!hunter2)/,
     );
     const asJson = await run('run - --context team --receipt=json', file);
     const alone = await run('run - --context team', 'kubectl get pods');

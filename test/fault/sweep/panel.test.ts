@@ -84,8 +84,8 @@ it.each<[string, ClusterName, Step[], string]>([
   ['of an etcd that is open again', 'etcd', reopen('etcd'), 'etcd-list etcdctl'],
   ['of a backup that is open again', 'backup', reopen('backup'), 'etcd-list'],
   ['after connecting again', 'admin', [run, step('open admin', LONG)], 'kubectl etcd-list'],
-  ['after a switch', 'etcd', [run, step('open tenant', LONG)], 'etcd-list etcdctl'],
-  // Only an open connection can check that its kubeconfig still has the same cluster.
+  // A switch clears the run, so nothing is left to copy.
+  ['after a switch', 'etcd', [run, step('open tenant', LONG)], ''],
   ['after a switch from a context', 'admin', [run, step('open tenant', LONG)], ''],
   ['while closing', 'admin', [run, step('disconnect', 0), step('copy', 0)], ''],
   ['if a switch overtakes the list', 'admin', [step('run', 1), step('open backup', 0)], ''],

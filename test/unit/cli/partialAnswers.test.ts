@@ -85,5 +85,5 @@ it("gives an object's writes in a counted log as a lower bound", async () => {
   const input =
     'count,verb,requestURI,username,userAgent,code,target,targetWrites\n90,patch,/api/v1/namespaces/farm/configmaps/hay,cow,cow/1,200,farm/hay,40\n';
   const { stdout } = await runCommand(['audit', '-'], { input });
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/at least \d+ writes of farm\/hay/);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/at least \d+ write requests for farm\/hay/);
 });

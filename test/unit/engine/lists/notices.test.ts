@@ -50,19 +50,12 @@ describe('readingNotices', () => {
     { version: '0', recursive: false },
     { version: '7' },
     { version: '7', limit: 500n, match: 'NotOlderThan' },
-  ])('notes that an API server answers %o from its watch cache', (asked) => {
-    const [notice, ...more] = texts(asked, 'auto');
-    expect(notice).toContain(`with resourceVersion=${asked.version ?? ''} an API server answers`);
-    expect(more).toEqual([]);
-  });
-
-  it.each<Asked>([
     {},
     { limit: 500n },
     { token: 'T', version: '0' },
     { version: '7', limit: 500n },
     { version: '7', match: 'Exact' },
-  ])('returns no notice for %o, which may reach etcd', (asked) => {
+  ])('leaves it to the plan to say who serves %o', (asked) => {
     expect(texts(asked, 'auto')).toEqual([]);
   });
 

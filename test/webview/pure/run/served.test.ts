@@ -160,14 +160,14 @@ describe('worked-out pages', () => {
     expect(savedRun({ ...costing(first), isWorkingOut: true })?.entry.etcdCost).toBeUndefined();
   });
 
-  it('are kept from a run that 1.6.0 has saved, without its guess of who served them', () => {
+  it('are kept from a run that 1.6.0 has saved, with its figures', () => {
     const cases = [{ versions: {}, work: { keys: 0, scanned: 3003 } }];
     const cluster = { server: 'not kept', basis: 'defaults', cases };
     const old = { lists: [first], summary: 'The cache answers.', scanned: 3003, cluster };
     const entry = { ...savedRun(ran({}))!.entry, etcdCost: old };
     const run = restoredRun(valueIfValid(SavedRun, { entry })!);
     expect(chartContent(run)?.drawing.pages).toHaveLength(4);
-    expect(figuresOf(run).work).toBe('keys unknown');
+    expect(figuresOf(run).work).toBe('3,003 scanned');
   });
 
   it('are absent in a run that 1.0.0 has saved, which still shows its counters', () => {
