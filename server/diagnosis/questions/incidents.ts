@@ -185,8 +185,7 @@ function symptomPart(
 
   // A 429 comes from flow control, so there is no faulty part to locate.
   const location = kind === 'throttled' ? undefined : locate(symptom, input);
-  const waitsForEtcd = location?.kind === 'etcd' && location.clue === 'measured';
-  const suspects = findSuspects(symptom, demands.near(episode), input, waitsForEtcd).filter(
+  const suspects = findSuspects(symptom, demands.near(episode), input, location).filter(
     ({ demand }) => mayExplain(demand, symptom, location),
   );
   const [client] = suspects;

@@ -5,8 +5,9 @@
 import { sum } from '#common/collections/sum';
 import { extraCount, mayBeNew, secondsOf, type RateChange } from './changes';
 import { isForOneObject } from './latency';
-import type { CountedInput, Flow, Period, Traffic } from './model';
-import { rowsWithin } from './periods';
+import type { Location } from './locate';
+import type { CountedInput, CountedRow, Flow, Period, Traffic } from './model';
+import { lengthOf, rowsWithin } from './periods';
 import {
   countOf,
   isFlowControlRejection,
@@ -25,6 +26,8 @@ import { BUSY_SHARE } from './tuning';
 const FLOOD_IN_FLIGHT = 2;
 /** Requests a second, as client-go allows by default. Fewer reads of the cache pile up in any stall. */
 const FLOOD_RATE = 5;
+/** These requests keep their seat until they end. A watch or an exec does not. */
+const SEATED_KINDS: readonly Traffic['kind'][] = ['get', 'list', 'write'];
 
 /** How well the input shows that a sender's load did the harm. */
 export type Link = 'measured' | 'guessed';
@@ -43,13 +46,42 @@ export function flowDuring(
 export const ownCount = ({ sender }: SenderDemand, { affected }: Symptom): number =>
   sum(affected.map(({ traffic, rows }) => (traffic.sender === sender ? countOf(rows) : 0)));
 
-/** Links a large load to 429s: its own, or those of its priority level. */
+/** Whether a sender's requests took most of the measured time in the priority level of some 429s, however few they were. */
+export function holdsSeats(demand: SenderDemand, symptom: Symptom, input: CountedInput): boolean {
+  const { kind, affected, episode } = symptom;
+  const [{ traffic: victim }] = affected;
+  if (kind !== 'throttled' || victim.isThrottledElsewhere === true) return false;
+
+  const levelOf = (traffic: Traffic): string | undefined =>
+    flowDuring(traffic, episode, input)?.level;
+  const level = levelOf(victim);
+  if (level === undefined || levelOf(demand.mostAdded) !== level) return false;
+
+  const admitted = (traffic: readonly Traffic[]): CountedRow[] =>
+    traffic
+      .filter((each) => SEATED_KINDS.includes(each.kind))
+      .flatMap(({ rows }) => rowsWithin(rows, episode, input))
+      .filter(({ outcome, timed }) => outcome !== 'throttled' && timed > 0);
+  const own = admitted([demand.mostAdded]);
+  const busyMs = BUSY_SHARE * lengthOf(episode);
+  if (totalMs(own) < busyMs) return false;
+
+  // Time that the others waited too, in the level's queue or for a stalled server, is not the sender's doing.
+  const others = input.traffic.filter(({ sender }) => sender !== demand.sender);
+  const neighbors = admitted(others.filter((each) => levelOf(each) === level));
+  const commonWaitMs = Math.max(medianMs(neighbors) ?? 0, medianMs(admitted(others)) ?? 0);
+  const ownMs = totalMs(own) - countOf(own) * commonWaitMs;
+  return ownMs >= busyMs && isMost(ownMs, totalMs(own) + totalMs(neighbors));
+}
+
+/** Links a load to 429s: its own, or those of its priority level. */
 export function linkToThrottling(
   demand: SenderDemand,
   symptom: Symptom,
   input: CountedInput,
 ): Link | undefined {
   const [{ traffic: victim }] = symptom.affected;
+  if (holdsSeats(demand, symptom, input)) return 'measured';
   if (!demand.isLarge || victim.isThrottledElsewhere === true) return undefined;
   if (ownCount(demand, symptom) > 0) return 'measured';
 
@@ -69,11 +101,11 @@ export function linkToThrottling(
   return isThrottledToo ? 'guessed' : undefined;
 }
 
-/** Links a load to slow or lost requests. `waitsForEtcd`: the log's annotations say that their time went to etcd. */
+/** Links a load to slow or lost requests. `location` is the part of the server that they point to. */
 export function linkToSlowness(
   demand: SenderDemand,
   symptom: Symptom,
-  waitsForEtcd: boolean,
+  location: Location | undefined,
 ): Link | undefined {
   const others = symptom.affected.filter(
     ({ traffic }) => traffic.sender !== demand.sender && isForOneObject(traffic),
@@ -81,10 +113,12 @@ export function linkToSlowness(
   const link = linkByTime(demand, medianMs(rowsOf(others).filter(({ timed }) => timed > 0)));
 
   // Even a client that keeps etcd busy may only have met a slow disk.
-  if (waitsForEtcd) return link && usesEtcd(demand) ? 'guessed' : undefined;
+  const pointsToEtcd = location?.kind === 'etcd';
+  if (pointsToEtcd && location.clue === 'measured') return link && usesEtcd(demand) ? 'guessed' : undefined;
 
   // Requests that take as long as everybody's may only have waited, but a flood of them looks the same.
-  if (link === undefined) return isFlood(demand) ? 'guessed' : undefined;
+  // While etcd stalls, the requests of any client pile up, so that is no sign of a flood.
+  if (link === undefined) return !pointsToEtcd && isFlood(demand) ? 'guessed' : undefined;
 
   const harmsOnlyItself = ownCount(demand, symptom) === symptom.count;
   return harmsOnlyItself ? 'measured' : link;

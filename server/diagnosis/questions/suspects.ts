@@ -1,7 +1,8 @@
 /** Part of step 4 of a diagnosis: whose requests explain a symptom? */
 import { secondsOf, type PricedInput } from './changes';
 import type { Episode } from './episodes';
-import { linkToSlowness, linkToThrottling, ownCount, type Link } from './links';
+import { holdsSeats, linkToSlowness, linkToThrottling, ownCount, type Link } from './links';
+import type { Location } from './locate';
 import type { CountedRow, InputSpan, Period } from './model';
 import { lengthOf, overlaps, rowsWithin, widened } from './periods';
 import { countOf, isHalfOrMore, isMost, meanMs } from './rows';
@@ -59,12 +60,12 @@ function extraTimeUntilEnd({ episode, extraTime }: SenderDemand, { until }: Peri
   return extraTime * Math.min(1, secondsOf({ since: episode.since, until }) / secondsOf(episode));
 }
 
-/** The senders that explain a symptom, the main cause first. `waitsForEtcd`: its time went to etcd. */
+/** The senders that explain a symptom, the main cause first. `location` is the part of the server that it points to. */
 export function findSuspects(
   symptom: Symptom,
   demands: readonly SenderDemand[],
   input: PricedInput,
-  waitsForEtcd = false,
+  location?: Location,
 ): Suspect[] {
   const hasTimeouts = symptom.rows.some(({ outcome }) => outcome === 'lost');
 
@@ -77,7 +78,7 @@ export function findSuspects(
       const link =
         symptom.kind === 'throttled'
           ? linkToThrottling(demand, symptom, input)
-          : linkToSlowness(demand, symptom, waitsForEtcd);
+          : linkToSlowness(demand, symptom, location);
       return link === undefined ? [] : [{ demand, link }];
     });
 
@@ -100,7 +101,7 @@ function chooseSteady(linked: readonly Suspect[], symptom: Symptom, input: Price
 
   // A server that was never calm hides what requests cost, so their estimate may be far too low.
   const takesMostTime = (demand: SenderDemand): boolean =>
-    demand.isRepeated &&
+    isPersistent(demand, symptom, input) &&
     harmsOthers(demand, symptom) &&
     isMost(demand.extraTime, input.totalOf(demand.episode, 'time'));
   return linked
@@ -119,7 +120,8 @@ function chooseRisen(
   input: PricedInput,
 ): SenderDemand[] {
   const suspects = risesIn(symptom.episode, demands, input)
-    .filter(({ demand }) => demand.isRepeated && !roseTooLate(demand.episode, symptom, input))
+    .filter(({ demand }) => isPersistent(demand, symptom, input))
+    .filter(({ demand }) => !roseTooLate(demand.episode, symptom, input))
     .filter(
       ({ demand, timeShare }) =>
         demand.isNeedless || (timeShare >= TIME_SHARE.explains && harmsOthers(demand, symptom)),
@@ -141,6 +143,10 @@ function overlapShare(a: Period, b: Period): number {
   const either = { since: Math.min(a.since, b.since), until: Math.max(a.until, b.until) };
   return secondsOf(both) / secondsOf(either);
 }
+
+/** Whether a load is more than passing work: it asks for the same again, or keeps the seats that others need. */
+const isPersistent = (demand: SenderDemand, symptom: Symptom, input: PricedInput): boolean =>
+  demand.isRepeated || holdsSeats(demand, symptom, input);
 
 /** Whether the sender's own requests are among the throttled ones. */
 const isThrottled = (demand: SenderDemand, symptom: Symptom): boolean =>

@@ -137,6 +137,35 @@ describe('without priority levels', () => {
   });
 });
 
+describe('a client with few, slow requests', () => {
+  const NARROW = { flow: 'narrow/a' };
+  const UPLOAD = 'create /api/v1/namespaces/yard/configmaps';
+  const slow = (more: Habit['more'], request = UPLOAD): Habit => ({
+    ...hog('yard', more),
+    request,
+    every: 4,
+    ms: 10_000,
+  });
+
+  it('is blamed if it holds the seats of the level', async () => {
+    expect(await findingsOn([slow(NARROW), wren(NARROW)])).toMatchObject(blamed('measured'));
+  });
+
+  const neighbor = { ...slow(NARROW), program: 'finch', every: 20, more: NARROW };
+  it.each<[string, Habit[]]>([
+    ['is in another level', [slow({ flow: 'wide/a' })]],
+    ['is in an unknown level', [slow({})]],
+    ['holds a seat only now and then', [{ ...slow(NARROW), ms: 1000 }]],
+    ['runs commands in a Pod', [slow(NARROW, 'create /api/v1/namespaces/yard/pods/a/exec')]],
+    ['waits as long as others of the level', [slow(NARROW), neighbor]],
+    ['waits as long as the whole server', [slow(NARROW), { ...neighbor, every: 0.5, more: {} }]],
+  ])('is not blamed if it %s', async (_, habits) => {
+    const findings = await findingsOn([...habits, wren(NARROW)]);
+    expect(findings).not.toEqual([]);
+    expect(findings.filter(({ causedBy }) => causedBy === 'hog')).toEqual([]);
+  });
+});
+
 describe("with the levels of the server's own log", () => {
   it('blames a client of the same level', async () => {
     const findings = await findingsOn([

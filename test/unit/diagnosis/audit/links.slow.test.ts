@@ -101,6 +101,15 @@ describe('slow answers', () => {
     expect(verdictOn(await reportOn([...slowServer(1500), ...lists]))).toBe(expected);
   });
 
+  it.each([
+    ['list /api/v1/events', 1],
+    ['list /api/v1/events', 0.4],
+  ])('keep their finding about a stalled etcd beside %s every %d s', async (request, every) => {
+    const habits = [...slowServer(9000), visitor({ request, every, ms: 9000 })];
+    const report = await reportOn(habits);
+    expect([report.findings[0]?.program, verdictOn(report)]).toEqual(['etcd', 'warning measured']);
+  });
+
   describe('in a log that is cut to them', () => {
     const cut = { since: START + 310_000, until: START + 395_000 };
     const request = 'patch /apis/example.com/v1/looms/main?dryRun=All';
