@@ -14,7 +14,7 @@ import type {
   TraitKind,
 } from './model';
 import { bucketStart, datesOf, rowsWithin } from './periods';
-import { blamesServer, countOf, isHalfOrMore, isMost, meanMs, msPerRequest } from './rows';
+import { blamesServer, countOf, isHalfOrMore, isMost, meanMs, msPerRequest, totalMs } from './rows';
 import { isSlow, type Symptom } from './symptoms';
 import { AFFECTED, CALM_MS, FEW_REQUESTS, MIN_SLOW_MS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
 
@@ -226,8 +226,11 @@ function split(
   const statuses = new Set(rows.map(({ status }) => status));
   const late = rows.filter((row) => msPerRequest(row) >= OBJECTIVE_MS.object);
 
-  // If most of the slow requests still meet the objective, a lower limit must set them apart.
-  const isMild = kind === 'slow' && !isHalfOrMore(countOf(late), countOf(rows));
+  // If most of the slow requests still meet the objective, a lower limit must set them apart,
+  // unless the late ones are an incident by themselves, and took most of the time.
+  const lateOnesDominate = countOf(late) >= AFFECTED.count && isMost(totalMs(late), totalMs(rows));
+  const isMild =
+    kind === 'slow' && !isHalfOrMore(countOf(late), countOf(rows)) && !lateOnesDominate;
   const slowMs = isMild ? MIN_SLOW_MS : OBJECTIVE_MS.object;
 
   // If all slow requests state a reason, that reason selects them instead of their duration.

@@ -88,6 +88,17 @@ describe('slow requests', () => {
     },
   );
 
+  it('are not hidden by many others that are only a little slow', async () => {
+    const request = 'patch /api/v1/namespaces/yard/configmaps/a';
+    const ms = (second: number) => (second % 10 < 5 ? 70 : 5);
+    const busy = habit('mover', request, { from: FROM, to: TO, every: 0.2, ms });
+    const held = ['configmaps', 'secrets', 'services'].map((resource) =>
+      habit('blue', `patch ${SHOP}/${resource}/a`, { every: 5, ms: slow }),
+    );
+    const { findings } = (await auditHabits([...atRest(END), ...held, busy])).report;
+    expect(findings[0]?.title).toBe('Only writes in the namespace shop are slow');
+  });
+
   it('do not accuse the mutating webhook that they passed, if nothing measured its time', async () => {
     const { findings, episodes } = await reportOn(THROUGH);
     expect(findings).toMatchObject([
