@@ -191,7 +191,12 @@ function symptomPart(
   const [client] = suspects;
   if (client !== undefined) {
     const victims = kind === 'slow' ? [] : victimsOf(symptom, client, input);
-    return { ...part, causes: [...suspects.map((each) => accuse(each, symptom)), ...victims] };
+    const accused = suspects.map((each) => accuse(each, symptom));
+
+    // A guess about a client must not hide that etcd is slow.
+    const keepsEtcd = client.link === 'guessed' && location?.kind === 'etcd';
+    const etcd = keepsEtcd ? [{ ...checkGuess(location, symptom, input), symptom }] : [];
+    return { ...part, causes: [...accused, ...etcd, ...victims] };
   }
 
   if (followsFlowControlChange(symptom, input))
@@ -341,8 +346,12 @@ function withoutEffects([main, ...rest]: readonly Cause[], input: PricedInput): 
 
   // Beside a local fault, the other requests that suffer need a cause of their own.
   const causeOfOthers = isLocal ? rest.find(isServerCause) : undefined;
+
+  // If a client's part is only a guess, a slow etcd may be the cause and not its effect.
+  const isGuessed = main.kind === 'client' && main.link === 'guessed';
+  const otherCause = isGuessed ? rest.find(({ kind }) => kind === 'etcd') : causeOfOthers;
   const isEffect = (cause: Cause): boolean =>
-    isServerCause(cause) ? cause !== causeOfOthers : isOfServer && isUnexplainedVictim(cause);
+    isServerCause(cause) ? cause !== otherCause : isOfServer && isUnexplainedVictim(cause);
   const kept = rest.filter((cause) => !isEffect(cause));
   if (main.kind !== 'stated' || isLocal) return [main, ...kept];
   return [withSlowness(main, rest.filter(isEffect).flatMap(symptomsOf), input), ...kept];

@@ -114,11 +114,14 @@ export function linkToSlowness(
 
   // Even a client that keeps etcd busy may only have met a slow disk.
   const pointsToEtcd = location?.kind === 'etcd';
-  if (pointsToEtcd && location.clue === 'measured') return link && usesEtcd(demand) ? 'guessed' : undefined;
+  if (pointsToEtcd && location.clue === 'measured')
+    return link && usesEtcd(demand) ? 'guessed' : undefined;
+
+  // While etcd stalls, the reads of anybody who comes to look pile up, so that is no sign of a flood.
+  const onlyLooks = pointsToEtcd && demand.mostAdded.kind !== 'write';
 
   // Requests that take as long as everybody's may only have waited, but a flood of them looks the same.
-  // While etcd stalls, the requests of any client pile up, so that is no sign of a flood.
-  if (link === undefined) return !pointsToEtcd && isFlood(demand) ? 'guessed' : undefined;
+  if (link === undefined) return !onlyLooks && isFlood(demand) ? 'guessed' : undefined;
 
   const harmsOnlyItself = ownCount(demand, symptom) === symptom.count;
   return harmsOnlyItself ? 'measured' : link;

@@ -110,6 +110,12 @@ describe('slow answers', () => {
     expect([report.findings[0]?.program, verdictOn(report)]).toEqual(['etcd', 'warning measured']);
   });
 
+  it('keep their finding about etcd beside a guess about a writer', async () => {
+    const writer = visitor({ request: `patch ${MILL}/configmaps/a`, every: 0.2, ms: 9000 });
+    const { findings } = await reportOn([...slowServer(9000), writer]);
+    expect(findings).toMatchObject([{ program: 'visitor', basis: 'guessed' }, { program: 'etcd' }]);
+  });
+
   describe('in a log that is cut to them', () => {
     const cut = { since: START + 310_000, until: START + 395_000 };
     const request = 'patch /apis/example.com/v1/looms/main?dryRun=All';

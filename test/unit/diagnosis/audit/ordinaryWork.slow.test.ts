@@ -197,7 +197,7 @@ describe('namespaces that are deleted', () => {
       asKubernetes('kubelet', status, { from: 200, to: 400, ms }),
       { program: 'janitor', request: `delete ${SHOP}`, from: 125, to: 126, every: 1 },
     ]);
-    expect(report.findings).toMatchObject([{ program: 'kubelet' }]);
+    expect(report.findings).toMatchObject([{ program: 'kubelet' }, { program: 'etcd' }]);
   });
 
   it('do not explain the work of kubelets that were as busy before', async () => {
