@@ -203,8 +203,9 @@ function followVSCode(
   return [
     status.changed.on((facts) => {
       connections.noteStatus(facts.status, facts.serverGone);
-      for (const [key, isSet] of Object.entries(connectionContextKeys(facts.status)))
+      for (const [key, isSet] of Object.entries(connectionContextKeys(facts.status))) {
         void commands.executeCommand('setContext', key, isSet);
+      }
     }),
     workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(schemaSetting)) sendSettings();
@@ -216,8 +217,9 @@ function followVSCode(
       trace.refresh();
       connections.noteSettings();
       sendSettings();
-      if (explainedBy.some((name) => event.affectsConfiguration(`${settingsSection}.${name}`)))
+      if (explainedBy.some((name) => event.affectsConfiguration(`${settingsSection}.${name}`))) {
         panel.explainAnew();
+      }
     }),
     // An extension that completes YAML may have been added or removed.
     extensions.onDidChange(sendSettings),

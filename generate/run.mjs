@@ -25,8 +25,9 @@ rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
 
 run('@bufbuild/buf/bin/buf', 'generate', '--output', out);
-for (const name of readdirSync(out))
+for (const name of readdirSync(out)) {
   update(`server/engine/etcd/rpc/generated/${name}`, read(join(out, name)));
+}
 
 const binary = join(out, 'scan.wasm');
 // The memory starts at 8 MiB, so that it rarely has to grow.

@@ -105,8 +105,9 @@ function readArguments() {
 function choose(names, { all, shard }) {
   const known = stages.map(({ name }) => name);
   const unknown = names.filter((name) => !known.includes(name));
-  if (unknown.length > 0)
+  if (unknown.length > 0) {
     refuse(`No such stage: ${unknown.join(', ')}. There are: ${known.join(', ')}`);
+  }
   const [part, parts] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
   if (!(part >= 1 && part <= parts)) refuse(`--shard=${shard} is no part: write it like 1/3.`);
   // A part gets only the programs that its own stages need.
@@ -114,8 +115,9 @@ function choose(names, { all, shard }) {
   const asked = names.length > 0 ? names : tier.map(({ name }) => name);
   const wanted = new Set(asked.filter((_, i) => i % parts === part - 1));
   if (wanted.size === 0) refuse(`The part ${shard} has no stage.`);
-  for (const { name, needs } of stages.toReversed())
+  for (const { name, needs } of stages.toReversed()) {
     if (wanted.has(name)) for (const need of needs) wanted.add(need);
+  }
   return stages.filter(({ name }) => wanted.has(name));
 }
 
@@ -142,16 +144,19 @@ for (const report of reports) rmSync(report, { force: true });
 
 const results = await runAll(chosen).finally(() => stopEtcds?.());
 for (const line of failureLines(reports).slice(0, 60)) console.log(line);
-for (const [name, { skipped }] of results)
-  for (const test of skipped.slice(0, 10))
+for (const [name, { skipped }] of results) {
+  for (const test of skipped.slice(0, 10)) {
     console.log(`SKIPPED, which ${name} does not expect: ${test}`);
+  }
+}
 for (const { name, needs, after = [] } of chosen) {
   const result = results.get(name);
   if (result) console.log(timeLine(name, result.time, result.passed ? 'passed' : 'FAILED'));
-  else
+  else {
     console.log(
       timeLine(name, { seconds: 0 }, `NOT RUN: needs ${[...needs, ...after].join(', ')}`),
     );
+  }
 }
 console.log(totalLine(stopwatch()));
 if (seeds) console.log(seeds);

@@ -84,8 +84,10 @@ export class SourceCommands {
     const title = 'Open a kubeconfig that you trust: it can start programs';
     const [file] = (await window.showOpenDialog({ title, openLabel: 'Open kubeconfig' })) ?? [];
     if (file === undefined) return;
-    if (file.scheme !== 'file')
+
+    if (file.scheme !== 'file') {
       throw refused('Save the kubeconfig to a disk, then open that file.');
+    }
 
     const all = await connections.contexts.addFile(file.fsPath);
     const source = all.length === 1 ? all[0]?.source : await chooseSource('Connect', all);
@@ -100,10 +102,11 @@ export class SourceCommands {
     if (path === undefined) return;
 
     // The only file that the view shows without the user opening it is that of Kubernetes Tools.
-    if (!opened.includes(path))
+    if (!opened.includes(path)) {
       throw refused(
         'Kubernetes Tools names this file. Remove it from vs-kubernetes.kubeconfig in your settings.',
       );
+    }
 
     const question = `Remove the contexts of ${plainText(path)} from the view? The file is not deleted.`;
     if (await confirmed(question, 'Remove')) await connections.removeKubeconfig(path);

@@ -60,9 +60,9 @@ export class CompareSession extends ReportSession<CompareReport> {
     if (message.kind === 'decline') this.tab.close();
 
     // The user agreed to read the etcd that the page names, and no other.
-    else if (!handle || !isStillOpen(handle, this.setup.access.facts().status))
+    else if (!handle || !isStillOpen(handle, this.setup.access.facts().status)) {
       await this.refresh();
-    else if (report !== null && report.result === undefined) await this.compare(report, handle);
+    } else if (report !== null && report.result === undefined) await this.compare(report, handle);
   }
 
   private compare(question: CompareReport, handle: ConnectionHandle): Promise<void> {

@@ -188,8 +188,9 @@ export class Connections {
     }
 
     const opened = await this.open(source, undefined, token);
-    if (opened.state === 'connected' && sameSource(opened.source, source))
+    if (opened.state === 'connected' && sameSource(opened.source, source)) {
       return takeHandle(opened);
+    }
 
     const failure = opened.state === 'disconnected' ? opened.failure : undefined;
     throw failure ? new FailureError(failure) : cancelledFailure('Not connected.');
@@ -392,8 +393,10 @@ export class Connections {
       ({ canSkipDamage }) => canSkipDamage === true,
     );
     if (failure?.canSkipDamage) {
-      if (!(await prompts.confirmSkipDamage(failure.sentence)))
+      if (!(await prompts.confirmSkipDamage(failure.sentence))) {
         throw cancelledFailure(failure.sentence);
+      }
+
       return this.openSnapshot({ ...params, skipsDamage: true }, token);
     }
 
@@ -431,8 +434,10 @@ export class Connections {
     if (!user) throw new FailureError(failure);
 
     const opened = await this.openEtcd({ ...saved, ...changes, user }, token);
-    if (opened.state === 'connected')
+    if (opened.state === 'connected') {
       await settings.changeConnection(saved.name, { ...saved, user });
+    }
+
     return opened;
   }
 

@@ -65,14 +65,17 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const { status } = this.setup.status;
 
     // If the probe fails, the rows that are read next say why.
-    if (status.state === 'connected' && status.source.kind === 'context')
+    if (status.state === 'connected' && status.source.kind === 'context') {
       await this.setup.lsp
         .request('etcdList/probe', { handle: this.handle })
         .catch(() => undefined);
+    }
 
     // This brings the members' errors up to date. The rows need not wait for it.
-    if (status.state === 'connected' && status.source.kind === 'etcd')
+    if (status.state === 'connected' && status.source.kind === 'etcd') {
       this.setup.lsp.request('etcdList/probe', { handle: this.handle }).catch(() => undefined);
+    }
+
     this.stored = undefined;
     this.changed.fire(undefined);
   }
@@ -180,11 +183,13 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       const isPartial = rows.some((row) => row.kind === 'message' && row.isBusy);
 
       // Partial rows will be replaced, so their sizes would be read twice.
-      if (!isPartial)
+      if (!isPartial) {
         this.measure(
           rows.filter((row): row is StoredNode => row.kind === 'resource'),
           read,
         );
+      }
+
       return rows;
     } catch (error) {
       // Read again the next time the node is expanded.

@@ -204,8 +204,10 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
   // The first resource carries the warnings about the whole read.
   const { cut, failedGroups } = stored[0] ?? {};
   if (cut) rows.push({ kind: 'message', text: `There are ${describeCut(cut)}.` });
-  if (failedGroups)
+  if (failedGroups) {
     rows.push({ kind: 'message', text: asSentence(describeFailedGroups(failedGroups)) });
+  }
+
   return rows;
 }
 
@@ -253,8 +255,9 @@ export function storedTexts(node: StoredNode): { label: string; description: str
     return { label: plainText(lastPart), description: kind === 'key' ? '' : figures.join(' · ') };
   }
 
-  if (kind === 'namespace')
+  if (kind === 'namespace') {
     return { label: plainText(namespace), description: figures.join(' · ') };
+  }
 
   if (WITHOUT_CACHE.has(resource)) figures.push('no watch cache');
   const [, name = resource, group] = /^([^./]+)\.(.+)$/.exec(resource) ?? [];

@@ -84,13 +84,17 @@ export function storedItem(node: StoredNode): TreeItem {
   item.tooltip = `${label} ${description}\n${plainText(prefix) || counter}`;
 
   // The row may stay for days, so the time always has its date.
-  if (keys !== undefined && countedAt !== undefined)
+  if (keys !== undefined && countedAt !== undefined) {
     item.tooltip += `\nCounted at ${timeText(countedAt, 0)}`;
+  }
+
   item.iconPath = new ThemeIcon(storedIcon(node));
   const withKeys = kind === 'namespace' ? 'stored.keys.namespace' : 'stored.keys';
   item.contextValue = prefix === '' ? 'stored' : withKeys;
-  if (!hasChildren)
+  if (!hasChildren) {
     item.command = { command: commands.listStored, title: 'List', arguments: [node] };
+  }
+
   return item;
 }
 

@@ -15,8 +15,10 @@ const GAP_ORDER: readonly SelectorState[] = ['unmatched', 'notChecked', 'withFin
 
 export async function checkWorkspace(lsp: Pick<LspClient, 'request'>): Promise<void> {
   const checked = await lsp.request('etcdList/checkWorkspace', null);
-  if (checked.errors + checked.warnings > 0)
+  if (checked.errors + checked.warnings > 0) {
     await commands.executeCommand('workbench.panel.markers.view.focus');
+  }
+
   void showSummary(checked);
 }
 
@@ -46,8 +48,9 @@ async function pickGap(gaps: readonly SelectorGap[]): Promise<void> {
 }
 
 function foundText({ files, charts, errors, warnings, stoppedEarly }: CheckedWorkspace): string {
-  if (files === 0 && !stoppedEarly)
+  if (files === 0 && !stoppedEarly) {
     return 'found no YAML or JSON files: open a folder with manifests or charts';
+  }
 
   const where = counted(files, 'file') + (charts > 0 ? ` and ${counted(charts, 'chart')}` : '');
   return `found ${counted(errors, 'error')} and ${counted(warnings, 'warning')} in ${where}`;

@@ -7,11 +7,13 @@ const scheme = 'etcd-list-rule';
 
 export function withRuleLink(diagnostic: Diagnostic): Diagnostic {
   const { code } = diagnostic;
-  if (typeof code === 'string')
+  if (typeof code === 'string') {
     diagnostic.code = {
       value: code,
       target: Uri.from({ scheme, path: `/docs/${code}@checks.md` }),
     };
+  }
+
   return diagnostic;
 }
 

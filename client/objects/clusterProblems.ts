@@ -56,15 +56,20 @@ export class ClusterProblems {
     if ('toRead' in result) return;
 
     // These problems would be shown as those of the open cluster.
-    if (!isStillOpen(handle, this.store.status))
+    if (!isStillOpen(handle, this.store.status)) {
       throw refused('The connection changed during the check. Start it again.');
+    }
 
     this.checkedOn = handle;
     this.problems.clear();
-    for (const [uri, all] of groupBy(result.problems, (each) => each.uri))
+    for (const [uri, all] of groupBy(result.problems, (each) => each.uri)) {
       this.problems.set(Uri.parse(uri), all.map(diagnosticOf));
-    if (result.problems.length > 0)
+    }
+
+    if (result.problems.length > 0) {
       await commands.executeCommand('workbench.panel.markers.view.focus');
+    }
+
     const text = cellText([foundText(result), ...result.notes].map(asSentence).join(' '));
     void (damage === undefined ? showInformation(text) : showWarning(`${damage} ${text}`));
   }

@@ -119,8 +119,9 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
 
     // Folded revisions may have used up the limit. A confirmed replay is too costly to repeat.
     const mayReadOn = history.hasMore && params.limit < MAX_SHOWN_CHANGES && !params.confirmed;
-    if (mayReadOn && rows.length < history.changes.length)
+    if (mayReadOn && rows.length < history.changes.length) {
       return this.read({ ...params, limit: MAX_SHOWN_CHANGES }, cluster);
+    }
 
     this.rows = [...rows, lastRow(history, params, (next) => this.read(next, cluster))];
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
@@ -138,8 +139,9 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
 }
 
 function heading({ changes }: History, { key, resource, namespace }: HistorySubject): string {
-  if (key !== undefined)
+  if (key !== undefined) {
     return changes[0] ? `Revisions of ${changes[0].key}` : 'Found no revisions of this object';
+  }
 
   const objects = plainText(namespace ? `${resource} in ${namespace}` : resource || 'keys');
   return `${changes.length > 0 ? 'Deleted' : 'Found no deleted'} ${objects}`;
@@ -205,19 +207,23 @@ function lastRow(
   read: (params: HistoryParams) => Promise<void>,
 ): HistoryRow {
   const iconPath = new ThemeIcon('ellipsis');
-  if (hasMore && params.limit === MAX_SHOWN_CHANGES)
+  if (hasMore && params.limit === MAX_SHOWN_CHANGES) {
     return { label: 'For older changes, run etcd-list history in a terminal', iconPath };
-  if (hasMore)
+  }
+
+  if (hasMore) {
     return {
       label: 'Show more',
       iconPath,
       open: () => read({ ...params, limit: MAX_SHOWN_CHANGES }),
     };
+  }
 
   if (unsearched && mayReplay(unsearched)) {
     const open = async (): Promise<void> => {
-      if (await confirmed(replayQuestion(unsearched.revisions), 'Search'))
+      if (await confirmed(replayQuestion(unsearched.revisions), 'Search')) {
         await read({ ...params, confirmed: true });
+      }
     };
 
     return { label: 'Search older revisions…', iconPath, open };

@@ -88,8 +88,9 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   provideTextDocumentContent(uri: Uri): string | Promise<string> {
     const address = addressIn(uri.query);
-    if (address !== undefined)
+    if (address !== undefined) {
       return this.namedText(uri, { ...address, handle: takeHandle(this.store.status) });
+    }
 
     const shown = this.shown.get(uri.toString());
     if (shown !== undefined) return shownText(shown);
@@ -125,8 +126,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const history = this.subjects.has(uri.toString())
       ? [lens('Show history', commands.showHistory)]
       : [];
-    if (this.recoveries.has(uri.toString()))
+    if (this.recoveries.has(uri.toString())) {
       history.push(lens(SHOW_RECOVERY, commands.showRecovery));
+    }
+
     const links = this.queriesOf(uri.toString()).map(({ name }) =>
       lens(linkTitles[name], commands.followLink, name),
     );
@@ -171,8 +174,9 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     if (key === undefined) return;
 
     this.subjects.set(uri.toString(), { resource, key, handle });
-    if (findKind(object.text))
+    if (findKind(object.text)) {
       this.recoveries.set(uri.toString(), toRecovery({ key, revision, handle }, object));
+    }
   }
 
   recoverySubject(argument: unknown): WithHandle<RecoverySubject> {
@@ -191,8 +195,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   historySubject(argument: unknown): WithHandle<HistorySubject> {
     const subject = this.subjects.get(documentName(argument));
-    if (subject === undefined)
+    if (subject === undefined) {
       throw refused('Open an object of an etcd or a snapshot first: a context has no history.');
+    }
+
     return subject;
   }
 
@@ -285,8 +291,9 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       const params = { key, revision, resource, reveal: false, needsRevision: true, handle };
       return [this.keep({ ...object, historyKey: key }, params)];
     });
-    if (sides.length === 0)
+    if (sides.length === 0) {
       throw refused(`The object of revision ${change.revision} is compacted or unreadable.`);
+    }
 
     await this.showSides(sides, { preview: true, preserveFocus: true });
   }

@@ -24,8 +24,10 @@ export function objectText(
     ...(masked ? ['Values of this Secret are masked.'] : []),
     ...(revealed ? ['Values of this Secret are revealed.'] : []),
   ];
-  if (findKind(text) === 'PersistentVolume')
+  if (findKind(text) === 'PersistentVolume') {
     lines.push(...(asSentence(volumeWarning(SHOW_RECOVERY)).match(SHORT_LINE) ?? []));
+  }
+
   if (lines.length === 0) return text;
   return `${lines.map((line) => `# ${line}`).join('\n')}\n${text}`;
 }

@@ -47,8 +47,9 @@ export async function showRecovery(
     const choice = await window.showQuickPick(SECRET_CHOICES, options);
     if (choice === undefined) return;
 
-    if (choice.isShown)
+    if (choice.isShown) {
       result = await lsp.request('etcdList/recover', { ...params, showSecrets: true });
+    }
   }
 
   const document = await workspace.openTextDocument({ language: 'yaml', content: result.text });

@@ -97,9 +97,9 @@ export class ListPanel implements WebviewPanelSerializer {
     const panel = this.open?.panel;
     const editor = window.activeTextEditor;
     if (!panel) this.attach(this.create({ viewColumn: ViewColumn.Beside, preserveFocus }));
-    else if (editor?.viewColumn !== undefined && editor.viewColumn === panel.viewColumn)
+    else if (editor?.viewColumn !== undefined && editor.viewColumn === panel.viewColumn) {
       await this.moveBeside(panel, preserveFocus ? editor : undefined);
-    else panel.reveal(undefined, preserveFocus);
+    } else panel.reveal(undefined, preserveFocus);
     this.withBridge(action);
   }
 

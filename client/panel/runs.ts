@@ -72,8 +72,9 @@ export class Runs {
 
   private begin({ position }: ListParams): Run {
     const { last } = this;
-    if (last?.listId !== position?.listId || !last)
+    if (last?.listId !== position?.listId || !last) {
       return { before: undefined, requests: [], pages: [], bytes: 0 };
+    }
 
     const { requests, pages = [], bytes = 0 } = last.entry;
     return { before: last.entry, requests: [...requests], pages: [...pages], bytes };

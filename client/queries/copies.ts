@@ -36,8 +36,9 @@ export async function copyText(
   if (text !== '') return text;
 
   // etcd-list can express every query, so its command is empty only if the namespace is unknown.
-  if (commands.etcdList === '')
+  if (commands.etcdList === '') {
     throw refused("The namespace of this query's context is unknown. Add -n or -A to the query.");
+  }
 
   throw refused(`This query has no ${copyForms[form]} equivalent. Copy it as etcd-list instead.`);
 }

@@ -93,8 +93,9 @@ export class Queries {
   /** A query's last run on the open connection, if that shows what its list costs. */
   private runToExplain(uri: string, request?: FileRequest | null): RunInFile | undefined {
     // A list that begins at a token shows only the rest of its range.
-    if (!request || request.continueOf !== null || request.query.continueToken !== '')
+    if (!request || request.continueOf !== null || request.query.continueToken !== '') {
       return undefined;
+    }
 
     const { connection, total, etcdCost, failure } = this.runs.of(uri, request) ?? {};
     const open = takeHandle(this.setup.status.status).number;

@@ -250,8 +250,9 @@ export class Sheet {
 
   /** The lines above the table. Leaders come only at the end, since a later query may beat them. */
   private leadingLines(rows: readonly QueryCostRow[]): LeadingLine[] {
-    if (!this.isFinished)
+    if (!this.isFinished) {
       return [{ text: `Running query ${this.results.length} of ${rows.length}…` }];
+    }
 
     const lines = queryCostLeaders(rows, 'etcdList.kubernetesVersion');
     if (this.failure === undefined) return lines;

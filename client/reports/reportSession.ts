@@ -38,8 +38,9 @@ export abstract class ReportSession<Report> {
   protected abstract act(message: unknown): Promise<void>;
 
   async receive(message: unknown): Promise<void> {
-    if (!fits(ReportAction, message))
+    if (!fits(ReportAction, message)) {
       return this.act(message).catch((error: unknown) => this.showFailure(error));
+    }
 
     switch (message.kind) {
       case 'ready':

@@ -123,8 +123,9 @@ function stateText(status: Connected): StateText {
   if (errors !== '') return { icon: '$(warning) ', short: errors, long: errors };
 
   const mixed = mixedAnswer(status);
-  if (mixed !== undefined)
+  if (mixed !== undefined) {
     return { icon: '', short: 'RangeStream depends on the member', long: mixed };
+  }
 
   const long = serverAnswer(status) ?? longAnswer(rangeStream);
 

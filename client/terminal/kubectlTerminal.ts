@@ -31,8 +31,10 @@ export async function openKubectlTerminal(lsp: Server, access: EditorAccess): Pr
   await canRun(access);
   const { status } = access.facts();
   if (status.state !== 'connected') return;
-  if (status.cannot.keys !== undefined)
+
+  if (status.cannot.keys !== undefined) {
     throw refused('kubectl reaches a context by itself. Connect to an etcd or a snapshot first.');
+  }
 
   const title = `kubectl on ${plainText(status.name)}`;
   const placeHolder = 'May programs in this terminal read the content of Secrets?';

@@ -143,8 +143,9 @@ export class UsageSession extends ReportSession<UsageReport> {
     let row: OpenedRow;
     try {
       // The page opens the blamed row by itself, and a reload must not read a cluster.
-      if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list))
+      if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list)) {
         throw refused('Refresh the page to read these objects.');
+      }
 
       const { lsp, connections } = this.setup;
       const handle = await connections.ensureOpen(this.source, token);

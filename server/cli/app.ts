@@ -49,8 +49,10 @@ async function parseAndRun(
         invocation: { ...context.invocation, ...parsed.invocation, ...list },
       };
       const completed = await withManifest(plan, context);
-      if ('connection' in completed)
+      if ('connection' in completed) {
         context = { ...context, certificateFile: completed.connection?.cert };
+      }
+
       return await runOnInput(completed, context, options);
     }
 

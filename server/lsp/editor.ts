@@ -42,13 +42,15 @@ export class Editor {
   }
 
   onFoldersChanged(listener: () => void): void {
-    if (this.declared.capabilities?.workspace?.workspaceFolders)
+    if (this.declared.capabilities?.workspace?.workspaceFolders) {
       this.connection.workspace.onDidChangeWorkspaceFolders(listener);
+    }
   }
 
   async watchFiles(watchers: FileSystemWatcher[]): Promise<void> {
-    if (this.declared.capabilities?.workspace?.didChangeWatchedFiles?.dynamicRegistration)
+    if (this.declared.capabilities?.workspace?.didChangeWatchedFiles?.dynamicRegistration) {
       await this.connection.client.register(DidChangeWatchedFilesNotification.type, { watchers });
+    }
   }
 
   /** An editor that cannot refresh its inlay hints or code lenses updates them on its own schedule. */
@@ -56,8 +58,9 @@ export class Editor {
     const { connection } = this;
     const { inlayHint, codeLens } = this.declared.capabilities?.workspace ?? {};
     if (inlayHint?.refreshSupport) connection.languages.inlayHint.refresh().catch(() => undefined);
-    if (codeLens?.refreshSupport)
+    if (codeLens?.refreshSupport) {
       connection.sendRequest(CodeLensRefreshRequest.type).catch(() => undefined);
+    }
   }
 }
 

@@ -100,8 +100,9 @@ async function measureStoredKeys(
   const { source } = connection;
 
   // The cluster may have been upgraded since we connected, and that brief read may have failed.
-  if (source.etcd)
+  if (source.etcd) {
     connection.serverDescription = await readServer(source, { signal, isThorough: true });
+  }
 
   const known = connectionFacts(holder, settings.current);
   const measure = () => measureSource(asked, source, known, { signal, notice: () => undefined });

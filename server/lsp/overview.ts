@@ -35,8 +35,10 @@ export function registerOverview(
         signal,
         onProgress: (text) => send({ runId, text: `${upperFirst(text)}…` }),
         onPart: (reading) => {
-          if (reading.serverUsage && !hasSentUsage)
+          if (reading.serverUsage && !hasSentUsage) {
             send({ runId, usage: serverUsagePage(reading.serverUsage) });
+          }
+
           hasSentUsage = reading.serverUsage !== undefined;
           send({ runId, overview: overviewReport(reading) });
         },

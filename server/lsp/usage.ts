@@ -18,12 +18,13 @@ export function registerUsage(router: Router, notify: Notify): void {
     const onProgress = (resource: string, keys: number, readBytes: number): void =>
       notify('etcdList/usageProgress', { runId, resource, keys, readBytes });
     const reported = isExact ? undefined : source.reportedUsage?.(signal, { mayCountAll });
-    if (reported !== undefined)
+    if (reported !== undefined) {
       return reported.then(serverUsagePage, (error: unknown) => {
         // Without /metrics, counting takes a list of each resource, so the user must agree first.
         if (mayCountAll || !isForbidden(error)) throw error;
         return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
       });
+    }
 
     const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
     return etcdUsagePage(usage, wholeBytes);

@@ -24,8 +24,10 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
     ...findingLines(recovery, options),
   ];
   if (recovery.verdict === 'diskTaken') return lines;
-  if (recovery.verdict !== 'blocked')
+
+  if (recovery.verdict !== 'blocked') {
     return [...lines, ...numbered(createSteps(recovery, options))];
+  }
 
   const heading =
     recovery.plan.manifests.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
@@ -118,29 +120,37 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
   const blindSpot = mayLoseDisks(recovery) ? ' We cannot see who uses the disks now.' : '';
   const lines = backupTime === undefined ? [] : [asSentence(backupTime) + blindSpot];
   lines.push(namespaceAge(recovery));
-  if (search.replacedAt !== undefined)
+  if (search.replacedAt !== undefined) {
     lines.push(
       `This is an earlier namespace: an empty one replaced it at revision ${search.replacedAt}.`,
     );
+  }
+
   lines.push(
     labelled('Had no Retain, so the data may be gone', list(erased)),
     labelled(CHANGE_TEXTS.suspended, list(suspended)),
     labelled('These ServiceAccount tokens stop working', list(entries.filter(isLostToken))),
   );
-  if (plan.hasHelmRelease)
+  if (plan.hasHelmRelease) {
     lines.push('The next upgrade with Helm 4 needs --server-side=false (see docs/backups.md).');
+  }
+
   lines.push(
     labelled("An ephemeral volume's PVC blocks a new Pod of the same name", list(podClaims)),
     labelled('Workloads start at once', list(workloads)),
     labelled('helm upgrade creates and runs these finished Jobs again', list(helmJobs)),
   );
-  for (const entry of entries)
+  for (const entry of entries) {
     if (entry.chosen) lines.push(describeChosenValue(entry.chosen, list([entry])));
-  if (needs.definitions.length > 0)
+  }
+
+  if (needs.definitions.length > 0) {
     lines.push(
       'An operator may repeat finished work, such as a restore that overwrites your data.',
       `The cluster needs these CRDs: ${needs.definitions.join(', ')}`,
     );
+  }
+
   return [
     ...lines,
     labelled('The cluster needs these storage classes', needs.storageClasses.join(', ')),

@@ -175,11 +175,16 @@ async function resolveScope(
   if (resource === undefined) return { namespace };
 
   const target = await source.findTarget({ resource, namespace }, { signal, notice });
-  if (target.kind === 'values')
+  if (target.kind === 'values') {
     throw new TargetError('unknownResource', 'recover needs a resource, not a prefix of keys');
+  }
+
   if (target.name === 'namespaces' && name) return { namespace: name };
-  if (target.namespaced && name && namespace === '')
+
+  if (target.namespaced && name && namespace === '') {
     throw new RequestError({ kind: 'noNamespace', resource: target.name, name });
+  }
+
   return { target, namespace: target.namespaced ? namespace : '', name };
 }
 
@@ -226,8 +231,10 @@ async function selectNamespace(
   if (own === undefined) finder.noteGap('notFound', keyOf(finder, 'namespaces', name));
   const revision = own?.revision ?? latest;
   const states = own ? [own] : [];
-  for (const kv of await readNamespace(finder, name, revision))
+  for (const kv of await readNamespace(finder, name, revision)) {
     states.push(await finder.beforeDeletion(kv, revision));
+  }
+
   const otherRoots = await findOtherRoots(finder, name, revision);
   return { states, reason: 'namespace', revision, own, earlierPath: finder.root, otherRoots };
 }
@@ -247,12 +254,14 @@ async function selectResource(
   if (own?.isCompacted) finder.noteGap('compacted', rawKey(own.kv));
   const revision = own?.revision ?? latest;
   const states: State[] = [];
-  for (const kv of await finder.timeline.list(prefix, revision))
+  for (const kv of await finder.timeline.list(prefix, revision)) {
     states.push(await finder.beforeDeletion(kv, revision));
+  }
 
   // At the latest revision, go on and add the objects that are already deleted.
-  if (revision < finder.window.latest)
+  if (revision < finder.window.latest) {
     return { states, reason: 'resource', revision, own, earlierPath: prefix };
+  }
 
   const keys = new Set(states.map(({ kv }) => rawKey(kv)));
   const { writes, unsearched } = await finder.timeline.deletions(prefix, latest);

@@ -120,8 +120,10 @@ export function chooseForm(accept: string, query: URLSearchParams): ReplyForm {
 
     const metaVersion = `${g}/${v}`;
     if (as === 'Table') return { isTable: true, content: rowContent(query), metaVersion };
-    if (/^PartialObjectMetadata(List)?$/.test(as))
+
+    if (/^PartialObjectMetadata(List)?$/.test(as)) {
       return { isTable: false, content: 'Metadata', metaVersion };
+    }
   }
 
   throw new StatusError(406, 'only the following media types are accepted: application/json');

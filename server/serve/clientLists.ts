@@ -20,8 +20,10 @@ export class ClientLists {
     for (const record of requests) joined.requests.push(joined.totals.numbered(record));
     joined.pages.push(total);
     joined.totals.add(total);
-    if (total.continueToken)
+    if (total.continueToken) {
       this.unfinished.unshift({ next: pageKey(total.continueToken), joined });
+    }
+
     this.unfinished.splice(MAX_UNFINISHED_LISTS);
     return joined;
   }

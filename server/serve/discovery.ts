@@ -59,8 +59,10 @@ export class Discovery {
     if (path === '/readyz') await definitionNames(this.storage(signal), 1n);
     if (HEALTH_PATHS.includes(path)) return 'ok';
     if (path === '/version') return versionInfo((await this.source.describeServer(signal)).version);
-    if (path === '/api')
+
+    if (path === '/api') {
       return { kind: 'APIVersions', versions: ['v1'], serverAddressByClientCIDRs: [] };
+    }
 
     // Clients start at /apis, and then ask for all groups at once.
     const mayBeStale = path === '/apis' && this.source.cannot.changes === undefined;
@@ -94,8 +96,10 @@ export class Discovery {
     }
 
     const definition = await readCrd(from, `${resource}.${group}`);
-    if (definition?.plural === resource && hasVersion(definition, version))
+    if (definition?.plural === resource && hasVersion(definition, version)) {
       return customResource(definition, version);
+    }
+
     if (!(await isAggregated(from, `${version}.${group}`))) return undefined;
     return `${group}/${version} is an aggregated API, which only its own server can answer`;
   }
@@ -110,8 +114,10 @@ export class Discovery {
     this.warnings = missing > 0 ? [warning] : [];
     const plurals = new Set(definitions.map(({ plural }) => plural));
     const builtIns: ApiResource[] = [];
-    for (const each of BUILT_IN)
+    for (const each of BUILT_IN) {
       builtIns.push(...(await builtInResources(from, each, plurals.has(each.resource))));
+    }
+
     const custom = definitions.flatMap(customResources);
     return [...builtIns, ...custom.sort((a, b) => compareUtf8(a.group, b.group))];
   }
@@ -154,8 +160,10 @@ function describePath(path: string, all: readonly Offered[]): JsonObject | undef
     (each) => each.group === group && (version === undefined || each.version === version),
   );
   if (found.length === 0) return undefined;
-  if (version === undefined)
+
+  if (version === undefined) {
     return { kind: 'APIGroup', apiVersion: 'v1', ...describeGroup(group, all) };
+  }
 
   const groupVersion = group === '' ? version : `${group}/${version}`;
   const resources = found.map(describeResource);

@@ -112,8 +112,10 @@ function addPage(
 
   const before = group.joined;
   const selection = { ...before.selection };
-  for (const option of OPTIONS)
+  for (const option of OPTIONS) {
     if (selection[option] !== page.selection[option]) selection[option] = pattern[option];
+  }
+
   const joined = {
     ...before,
     selection,

@@ -71,8 +71,9 @@ export async function beginWatch(read: Read, watch: WatchQuery): Promise<bigint>
   let revision = parseRequestedVersion(list.request.resourceVersion);
   if (watch.sendsInitialEvents) {
     revision = (await writeItems(read, (text) => eventLine('ADDED', text))).resourceVersion;
-    if (watch.sendsBookmarks)
+    if (watch.sendsBookmarks) {
       await reply.write(eventLine('BOOKMARK', body.bookmark(revision, INITIAL_EVENTS_END)));
+    }
   } else if (revision === 0n) {
     // Watch from now on. Any read returns etcd's current revision.
     ({ revision } = await source.etcd.reader.range(

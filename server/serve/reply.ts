@@ -27,8 +27,9 @@ export class Reply {
     this.warnings.add(text);
 
     // The client gets warnings as headers. Show the user those that are too late or too many.
-    if (this.response.headersSent || this.warnings.size > MAX_WARNINGS)
+    if (this.response.headersSent || this.warnings.size > MAX_WARNINGS) {
       this.warnLate(cellText(text));
+    }
   }
 
   async write(text: string): Promise<void> {

@@ -63,8 +63,9 @@ export class Router {
     if (message.method === 'POST') reply.send(201, await this.review(path, message));
     else if (message.method !== 'GET') throw new StatusError(405, READ_ONLY);
     else if (path === REVIEW_PATH) throw new StatusError(405, WRONG_METHOD);
-    else if (route !== undefined)
+    else if (route !== undefined) {
       await this.read(route, new URLSearchParams(search), message, reply);
+    }
 
     // Here, kubectl shows an error's text only if it is plain.
     else if (path.startsWith('/openapi/')) reply.send(406, NO_OPENAPI);
@@ -173,8 +174,9 @@ export class Router {
 
   private countWatch(signal: AbortSignal): void {
     signal.throwIfAborted();
-    if (this.watches >= MAX_WATCHES)
+    if (this.watches >= MAX_WATCHES) {
       throw new StatusError(429, `etcd-list serves at most ${MAX_WATCHES} watches at once`);
+    }
 
     this.watches++;
     signal.addEventListener('abort', () => this.watches--);

@@ -25,7 +25,9 @@ export async function snapshotNotes(
   const notes = [`${describeWriteTime(at, now, source, revision)}. Ages and durations ${ages}`];
   const key = concatBytes(rootBytes(source.root), utf8('events/'));
   const events = { key, rangeEnd: prefixEnd(key), countOnly: true, revision: revision ?? 0n };
-  if ((await source.etcd.reader.range(events, { signal })).count === 0n)
+  if ((await source.etcd.reader.range(events, { signal })).count === 0n) {
     notes.push(source.snapshot.damage ? NO_EVENTS_LEFT : NO_EVENTS);
+  }
+
   return notes;
 }

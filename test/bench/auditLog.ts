@@ -82,16 +82,18 @@ function ordinaryRequests(random: Random): () => Request {
     const version = `resourceVersion=${9e7 + random.below(1e7)}`;
     const watch = `?allowWatchBookmarks=true&fieldSelector=metadata.name%3D${app}&${version}&timeoutSeconds=${300 + random.below(300)}&watch=true`;
     const leader = { ...leases, namespace: `addon-${o}`, name: 'leader' };
-    if (share < 40)
+    if (share < 40) {
       return [node, 'update', { ...leases, namespace: 'kube-node-lease', name }, '?timeout=10s'];
+    }
     if (share < 45) return [node, 'get', { resource: 'nodes', name }, '?resourceVersion=0'];
     if (share < 57) return [node, 'get', pod];
     if (share < 66) return [node, 'patch', { ...pod, subresource: 'status' }];
     if (share < 70) return [node, 'create', { namespace, resource: 'events' }];
     if (share < 80) return [node, 'watch', { namespace, resource: 'secrets', name: app }, watch];
     if (share < 90) return [addon, share < 85 ? 'get' : 'update', leader];
-    if (share < 99)
+    if (share < 99) {
       return [addon, 'get', { apiGroup: 'apps', namespace, resource: 'deployments', name: app }];
+    }
     return [
       addon,
       'list',

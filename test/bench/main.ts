@@ -169,8 +169,9 @@ export async function runBench(argv: readonly string[]): Promise<void> {
   const options = command.opts<Options>();
   const { baseline } = options;
   if (!existsSync(TIME)) throw new Error(`${TIME} is missing: install GNU time`);
-  if (baseline !== undefined && !existsSync(join(baseline, 'dist')))
+  if (baseline !== undefined && !existsSync(join(baseline, 'dist'))) {
     throw new Error(`${baseline} has no dist folder: run npm run build there`);
+  }
   const names = command.args.length > 0 ? command.args : NAMES;
   const groups = names
     .filter((name) => name in GROUPS)

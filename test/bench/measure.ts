@@ -72,8 +72,9 @@ export async function runSide(side: Side, dir: string): Promise<Run> {
   child.stdin?.on('error', () => undefined).end(side.input);
   const [stderr] = await Promise.all([text(child.stderr!), once(child, 'exit')]);
   const seconds = side.isSelfTimed ? Number(stderr) : (performance.now() - started) / 1000;
-  if (child.exitCode !== (side.exitCode ?? 0))
+  if (child.exitCode !== (side.exitCode ?? 0)) {
     throw new Error(`${side.name} failed: ${stderr.trim().slice(-500)}`);
+  }
   const [user = 0, system = 0, kiB = 0] = readFileSync(usageFile, 'utf8').split(' ').map(Number);
   const cpuSeconds = side.isSelfTimed ? NaN : user + system;
   return { seconds, cpuSeconds, peakBytes: kiB * 1024, outputFile, stderr };

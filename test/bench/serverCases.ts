@@ -91,8 +91,9 @@ async function listCase(
   const peers: Side[] = [
     { ...store(output), answer: answer((stderr) => oracleRequests(stderr).length) },
   ];
-  if (stream)
+  if (stream) {
     peers.push({ name: 'etcdctl', command: [etcdctl(), ...get, '--endpoints', endpoint] });
+  }
   return {
     name: `${thousands(pods)} Pods: ${name}`,
     ours: etcdList(

@@ -79,8 +79,9 @@ function cpuMeter(pid: number): () => Promise<number> {
   // A thread that has ended keeps its last figure.
   const threads = new Map<string, number>();
   const read = (): number => {
-    for (const id of readdirSync(`/proc/${pid}/task`))
+    for (const id of readdirSync(`/proc/${pid}/task`)) {
       threads.set(id, parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8'), 10));
+    }
     return sum([...threads.values()]) / 1e9;
   };
   let total = 0;
@@ -140,10 +141,11 @@ async function measureServer(build: string, root: string, paths: string[]): Prom
     const checkout = await costOf(() => addLine(tenth, FileChangeType.Changed), 1);
     const peakKiB = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
     const checked = await rpc.sendRequest<CheckedWorkspace>('etcdList/checkWorkspace', null);
-    if (checked.files !== paths.length || checked.skipped.length > 0)
+    if (checked.files !== paths.length || checked.skipped.length > 0) {
       throw new Error(
         `the server checked ${checked.files} files, and skipped ${checked.skipped.length}`,
       );
+    }
     const small = [comment, first, label, event].map((seconds) => seconds.toFixed(3));
     return [start.toFixed(1), ...small, checkout.toFixed(1), ((peakKiB * 1024) / 1e6).toFixed(0)];
   } finally {

@@ -32,8 +32,9 @@ let etcd: DemoEtcd;
 
 beforeAll(async () => {
   etcd = await startDemoEtcd();
-  for (const each of pods)
+  for (const each of pods) {
     etcd.store.put(utf8(`/registry/pods/farm/${each.metadata.name}`), utf8(JSON.stringify(each)));
+  }
   // Passes the arguments back, so that the list can run in this process.
   writeFileSync(join(bin, 'etcd-list'), `#!/bin/sh\nprintf '%s\\n' "$@"\n`, { mode: 0o755 });
 });

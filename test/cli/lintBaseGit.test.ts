@@ -241,8 +241,9 @@ it('runs no program of the repository, and leaves its index alone', async () => 
   });
   const marker = join(tempFolder(), 'ran');
   const mark = `echo >> '${marker}'`;
-  for (const key of ['filter.f.smudge', 'filter.f.clean', 'diff.d.textconv', 'core.fsmonitor'])
+  for (const key of ['filter.f.smudge', 'filter.f.clean', 'diff.d.textconv', 'core.fsmonitor']) {
     repository.git(['config', key, `${mark}; cat`]);
+  }
   for (const hook of ['post-checkout', 'post-index-change', 'reference-transaction']) {
     repository.edit({ [`.git/hooks/${hook}`]: `#!/bin/sh\n${mark}\n` });
     chmodSync(join(repository.root, '.git/hooks', hook), 0o755);

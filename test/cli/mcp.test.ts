@@ -252,8 +252,9 @@ it('works on files of the working folder without a connection, and says how to g
   expect((await mcp.call('audit', { files: ['audit.log'] })).json).toMatchObject({ requests: 1 });
   expect((await mcp.call('audit', { files: ['../audit.log'] })).isError).toBe(true);
   expect((await mcp.call('explain', { query: 'GET /api/v1/pods' })).text).toContain('watch cache');
-  for (const name of ['overview', 'usage'])
+  for (const name of ['overview', 'usage']) {
     expect((await mcp.call(name, {})).json['error']).toContain('no cluster is connected');
+  }
 });
 
 it('starts without a cluster if the kubeconfig has no current context', async () => {
@@ -425,6 +426,7 @@ it('warns of a damaged snapshot beside the answer, or beside the real error', as
   expect([listed.isError, unknown.isError]).toEqual([false, true]);
   expect(listed.text).toMatch(/"returned":[1-5]/);
   expect(unknown.json['error']).toContain('widgets');
-  for (const { json } of [listed, unknown])
+  for (const { json } of [listed, unknown]) {
     expect(json['messages']).toContainEqual(expect.stringContaining('Objects may be missing'));
+  }
 });

@@ -22,8 +22,9 @@ it('copies no export of a shared part that a function sets later', () => {
   writeFileSync(join(folder, 'planted.cjs'), PLANTED);
   for (const file of readdirSync(parts).filter((name) => name.endsWith('.js'))) {
     const code = readFileSync(join(parts, file), 'utf8');
-    if (code.includes('module.exports={...module.exports}'))
+    if (code.includes('module.exports={...module.exports}')) {
       writeFileSync(join(folder, file.replace(/js$/, 'cjs')), code);
+    }
   }
   const options = { cwd: folder, encoding: 'utf8', maxBuffer: 1e8 } as const;
   const { stdout } = spawnSync(process.execPath, [oxlint, '--format=json'], options);

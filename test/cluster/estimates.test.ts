@@ -114,8 +114,9 @@ it.skipIf(inject('cluster') === undefined)(
       flags: ['--etcd-compaction-interval=24h'],
     });
     const workloads = drawWorkloads(Number(ESTIMATES_SEED));
-    for (const { resource, namespace, objects } of workloads)
+    for (const { resource, namespace, objects } of workloads) {
       await Promise.all(objects.map((object) => create(pathOf(resource, namespace), object)));
+    }
 
     const selected = { close: 0, fair: 0, wrong: 0, unknown: 0 };
     const others = { ...selected };
@@ -123,15 +124,17 @@ it.skipIf(inject('cluster') === undefined)(
       const token = list.pages === 'second' ? (await send(api, list, '')).token : '';
       const said = await ask(kubeconfig, list, token);
       let real = await measure(api, list, token);
-      for (let tries = 1; tries < MAX_TRIES && wrongCounts(said, real).length > 0; tries++)
+      for (let tries = 1; tries < MAX_TRIES && wrongCounts(said, real).length > 0; tries++) {
         real = await measure(api, list, token);
+      }
       const details = JSON.stringify({ list, real, said });
       expect.soft(wrongCounts(said, real), details).toEqual([]);
       if (real.rows === 0) continue;
       const grade = gradeSize(said.cost.sent.json, real.bytes);
       (list.labelSelector ? selected : others)[grade]++;
-      if (grade === 'unknown')
+      if (grade === 'unknown') {
         expect.soft(list.resource, details).toMatch(/^(?:secrets|configmaps|carts)/);
+      }
       // The objects of one app have one size, so any sample of them is right.
       else if (list.labelSelector.startsWith('app=')) expect.soft(grade, details).toBe('close');
     }

@@ -87,8 +87,9 @@ describe.skipIf(inject('cluster') === undefined)('in a real audit log', () => {
     const [namespace, ...others] = [...OBJECTS, ...PERMISSIONS];
     await create(namespace!);
     await Promise.all(others.map(create));
-    for (const role of ROLES)
+    for (const role of ROLES) {
       await waitFor(async () => (await api.send('GET', PODS, impersonate(role))).status === 200);
+    }
   });
 
   afterAll(async () => {

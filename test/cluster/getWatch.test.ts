@@ -93,8 +93,9 @@ it.skipIf(cluster === undefined)(
           .poll(() => output().match(/first/g)?.length, { ...PATIENT, message: flags })
           .toBe(mentions);
       }
-      for (const { stdout } of ours)
+      for (const { stdout } of ours) {
         expect.soft(comparable(stdout()), flags).toBe(comparable(theirs()));
+      }
     }
   },
 );

@@ -82,11 +82,12 @@ function workload(kind: string): fc.Arbitrary<Fields> {
         nested('affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution', terms)),
     };
     const template = { metadata: { labels }, spec };
-    if (kind === 'CronJob')
+    if (kind === 'CronJob') {
       return {
         ...head(kind, OWN),
         spec: { schedule: '@daily', jobTemplate: { spec: { template } } },
       };
+    }
     return { ...head(kind, OWN), spec: kind === 'Job' ? { template } : { selector, template } };
   });
 }
@@ -161,8 +162,9 @@ function target(kind: string): fc.Arbitrary<Fields> {
 function patch(kind: string): fc.Arbitrary<Change> {
   const maps = ['metadata/labels'];
   if (!kind.endsWith('Job')) maps.push(selectorOf(kind), selectorOf(kind));
-  if (WORKLOADS.includes(kind))
+  if (WORKLOADS.includes(kind)) {
     maps.push(...Array<string>(3).fill(`${templateOf(kind)}/metadata/labels`));
+  }
   const values = fc.constantFrom('web', 'web', 'new', 'x');
   return patchOf(kind, fc.tuple(fc.constantFrom(...maps), mostly('app', 'tier', 'team'), values));
 }

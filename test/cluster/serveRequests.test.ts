@@ -140,8 +140,9 @@ describe.skipIf(under === undefined)('serve answers as the API server does', () 
       const object = `${resourcePath(served, namespace)}/${name}`;
       await expectSame(object);
       await expectSame(object, form('PartialObjectMetadata'));
-      for (const label of ['metadata.namespace', 'spec.nodeName'])
+      for (const label of ['metadata.namespace', 'spec.nodeName']) {
         await expectSame(`${list}?fieldSelector=${label}!%3Dx`);
+      }
     },
   );
 

@@ -42,8 +42,9 @@ interface OpenApi {
 
 function missingFields(value: unknown, given: Schema, openApi: OpenApi): string[] {
   const schema = given.$ref ? openApi.definitions[given.$ref.split('/').at(-1)!]! : given;
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return value.flatMap((item) => missingFields(item, schema.items!, openApi));
+  }
   const members = value as Record<string, unknown>;
   const inner = Object.entries(schema.properties ?? {}).flatMap(([name, property]) =>
     members[name] === undefined ? [] : missingFields(members[name], property, openApi),
@@ -103,8 +104,9 @@ describe.skipIf(under === undefined)(
           await ours<Resources>(path),
           await theirs<Partial<Resources>>(path).catch(() => undefined),
         ];
-        if (!lists.every((list) => list?.resources?.some(({ name }) => name === resource)))
+        if (!lists.every((list) => list?.resources?.some(({ name }) => name === resource))) {
           continue;
+        }
         const found = await discovery.find(group, version, resource, signal);
         if (typeof found === 'object') return found;
       }

@@ -87,7 +87,8 @@ describe.skipIf(under === undefined)('a sharded list', () => {
   });
 
   it.each(BAD_SYNTAX)('gets the same status for a syntax error: %#', async (shardSelector) => {
-    for (const server of [api, ours.api])
+    for (const server of [api, ours.api]) {
       expect(await walk(server, { shardSelector })).toMatchObject([{ code: 400 }]);
+    }
   });
 });

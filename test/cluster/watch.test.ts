@@ -53,8 +53,9 @@ async function ownCluster() {
   onTestFinished(server.stop);
   const api = new ApiClient(server);
   onTestFinished(() => api.close());
-  for (const name of NAMESPACES)
+  for (const name of NAMESPACES) {
     await api.send('POST', '/api/v1/namespaces', {}, { metadata: { name } });
+  }
   const tls = {
     rootCertificate: readFileSync(ca),
     clientCertificate: readFileSync(clientCert),

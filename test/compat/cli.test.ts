@@ -605,8 +605,9 @@ it.each(['probe', 'resources'] as const)('%s prints a table', async (command) =>
 it('probe exits with 0 if etcd denies only its status', async () => {
   const etcd = await startDemoEtcd({
     onCall: (method) => {
-      if (method.endsWith('Status'))
+      if (method.endsWith('Status')) {
         throw new CallFailure(status.PERMISSION_DENIED, 'etcdserver: permission denied');
+      }
     },
   });
   onTestFinished(() => etcd.stop());

@@ -49,10 +49,12 @@ it.each([
 it("works out etcd's pages from two requests of its own, which the totals leave out", async () => {
   const result = await get('pods -l app=web --limit=1 --receipt=json', ({ searchParams }) => {
     // Only the third Pod matches.
-    if (searchParams.has('labelSelector'))
+    if (searchParams.has('labelSelector')) {
       return page(pods.slice(2, 3), { continue: tokenAt('shop/c\0') });
-    if (searchParams.has('continue'))
+    }
+    if (searchParams.has('continue')) {
       return page(pods.slice(3, 4), { continue: tokenAt('shop/d\0'), remainingItemCount: 1 });
+    }
     return undefined;
   });
   expect(outcome(result)).toBe(0);
@@ -168,13 +170,14 @@ it('impersonates without kubectl, also if the cluster has an unknown field', asy
   const args = ['get', 'pods', '-oname', `--kubeconfig=${kubeconfig}`];
   const result = await cli.run(args, { env: { PATH: '' } });
   expect([outcome(result), result.stdout]).toEqual([0, 'pod/a\n']);
-  for (const { headers } of requests)
+  for (const { headers } of requests) {
     expect(headers).toMatchObject({
       'impersonate-user': 'marta',
       'impersonate-uid': '41',
       'impersonate-group': 'billing',
       'impersonate-extra-floor': 'third',
     });
+  }
 });
 
 describe('an account that may list only Namespaces', () => {

@@ -375,8 +375,9 @@ describe('a watch from more than 5,000 revisions back', () => {
 describe('keys that are not UTF-8', () => {
   async function startWithKeys(prefix: string) {
     const { store, endpoint } = await startEtcd();
-    for (const name of ['\x90a', '\x90b', '\xf0'])
+    for (const name of ['\x90a', '\x90b', '\xf0']) {
       store.put(Buffer.from(prefix + name, 'latin1'), utf8('v'));
+    }
     return (...flags: string[]) =>
       cli.run(['get', prefix, ...flags, '-ojson', '--receipt=json', `--endpoints=${endpoint}`]);
   }

@@ -198,8 +198,9 @@ describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
       const verdict =
         wrong.length === 0 ? '' : `${wrong.length} ${isHidden ? 'by default' : 'WRONG'}`;
       report.push([verdict, frontEnd, source, ...answer.figures.map(cell)]);
-      if (frontEnd === 'run')
+      if (frontEnd === 'run') {
         rankings.push('', `### ${title}, ${state.title}, ${source}`, answer.text);
+      }
       if (isHidden && wrong.length > 0) {
         expect(answer.text).toMatch(/by default|default settings/);
         return;

@@ -122,9 +122,9 @@ export async function askEditor(yard: Yard, source: SourceName): Promise<Answer>
     const { ca, clientCert: cert, clientKey: key } = yard.certificates;
     const connection = { name: 'yard', endpoints: [yard.etcdUrl], tls: { ca, cert, key } };
     if (source === 'etcd') await client.request('etcdList/connect', { connection });
-    else if (source === 'context')
+    else if (source === 'context') {
       await client.request('etcdList/connectContext', { context: 'test' });
-    else await client.request('etcdList/connectSnapshot', { path: yard.snapshot });
+    } else await client.request('etcdList/connectSnapshot', { path: yard.snapshot });
 
     const costs = [];
     for (const { args: listId, query } of yard.lines) {

@@ -168,8 +168,9 @@ export class InstalledApp {
     const [service] = await this.list<{ spec: { selector: Labels } }>('api/v1', 'services');
     const ready = await this.readyPods({});
     const budget = (await this.list<Budget>('apis/policy/v1', 'poddisruptionbudgets'))[0]!;
-    for (const { metadata, status } of [...workloads, budget])
+    for (const { metadata, status } of [...workloads, budget]) {
       expect(status.observedGeneration).toBe(metadata.generation);
+    }
     const selected = await this.readyPods(service!.spec.selector);
     const covered = await this.readyPods(budget.spec.selector.matchLabels);
     const own = ready.filter((name) => name.startsWith('shop-'));

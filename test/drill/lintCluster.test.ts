@@ -198,8 +198,9 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
       const saved = await runCommand(['lint', '-ojson', '--snapshot', snapshot, ...args]);
       const expected = said(await lint(...args));
       expect(expected.length).toBeGreaterThan(1);
-      for (const { stdout } of [live, saved])
+      for (const { stdout } of [live, saved]) {
         expect(said(JSON.parse(stdout) as Report)).toEqual(expected);
+      }
       // A snapshot may be of another cluster or time.
       expect([live.code, saved.code]).toEqual([args.length === 1 ? 1 : 0, 0]);
     }

@@ -190,8 +190,9 @@ async function expectCheckPasses(
   const checks = steps.slice(steps.findIndex((line) => line.includes(' create -f ')) + 1);
   await soon(async () => {
     const { stdout } = await shell(checks.join('\n'));
-    for (const [claim, volume] of Object.entries(volumes))
+    for (const [claim, volume] of Object.entries(volumes)) {
       expect(stdout).toMatch(new RegExp(`${claim} +Bound +${volume} `));
+    }
     for (const name of workloads) expect(stdout).toMatch(new RegExp(`${name} +([1-9])/\\1 `));
   });
 }
@@ -327,8 +328,9 @@ describe.skipIf(isMissing)('the guide to backups', () => {
   beforeAll(async () => {
     // Early, since the garbage collector looks for new resources only every 30 s.
     await kubectl('create -f -', storeDefinition);
-    for (const volume of Object.values({ ...DEPOT_VOLUMES, ...SHOP_VOLUMES, ...VAULT_VOLUMES }))
+    for (const volume of Object.values({ ...DEPOT_VOLUMES, ...SHOP_VOLUMES, ...VAULT_VOLUMES })) {
       fillDisk(dir, volume);
+    }
     await kubectl('create -n shop -f -', shop(dir));
     await kubectl('create -n depot -f -', depot(dir));
     writeChart(dir, '1.0.0');
@@ -499,8 +501,9 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     await expectCheckPasses(steps, { orders: 'disk-north' });
     expect(await phases('pv')).toMatchObject({ 'disk-south': 'Released' });
     expect(await policies()).toMatchObject({ 'disk-north': 'Retain', 'disk-south': 'Retain' });
-    for (const volume of ['disk-north', 'disk-south'])
+    for (const volume of ['disk-north', 'disk-south']) {
       expect(readFileSync(fileOf(dir, volume), 'utf8')).toBe(volume);
+    }
   });
 
   describe('a namespace that a colleague has created again', () => {

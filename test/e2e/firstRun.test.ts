@@ -25,8 +25,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
 
   it('shows pages of 100 to 6,400 keys and the exact totals of a list with 1 % matches', async () => {
     // The palette offers this only while the side bar is open.
-    if (await workbench().page.locator('.part.sidebar').isVisible())
+    if (await workbench().page.locator('.part.sidebar').isVisible()) {
       await workbench().palette('View: Close Primary Side Bar');
+    }
     const panel = await ListPanel.find(workbench());
     // The chart appears without a click.
     const bars = panel.frame.locator('.chart-box .bar');
@@ -54,8 +55,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(matched.slice(0, -1)).toEqual([1, 2, 4, 8, 16, 32]);
     const chart = panel.frame.getByRole('img', { name: /^Chart of 7 requests: 12,700 keys/ });
     await chart.waitFor();
-    for (const title of ['STATUS', 'READY', 'RESTARTS'])
+    for (const title of ['STATUS', 'READY', 'RESTARTS']) {
       await panel.grid.getByRole('columnheader', { name: title, exact: true }).waitFor();
+    }
     await workbench().screenshot('one percent');
   });
 

@@ -54,8 +54,9 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.connect('staging');
       await panel.run({ resource: 'deployments' });
       await panel.button('Columns').click();
-      for (const name of ['STORED AS', 'ENCRYPTION'])
+      for (const name of ['STORED AS', 'ENCRYPTION']) {
         await panel.frame.getByRole('menuitemcheckbox', { name }).click();
+      }
       await keyboard.press('Escape');
       await panel
         .row('checkout')

@@ -14,8 +14,9 @@ const MAX_TABS = 60;
 const hasFocus = (target: Locator): Promise<boolean> =>
   target.evaluate((element) => {
     let active = document.activeElement;
-    while (active && active !== element && active.shadowRoot)
+    while (active && active !== element && active.shadowRoot) {
       active = active.shadowRoot.activeElement;
+    }
     return active === element || (active !== null && element.contains(active));
   });
 

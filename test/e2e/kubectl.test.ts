@@ -63,8 +63,9 @@ describe.skipIf(requireOrSkip('kubectl', findKubernetes(), 'see test/README.md')
       await code.screenshot('kubectl');
       await pictures(code, 'kubectl');
       await code.palette('Terminal: Focus Terminal');
-      for (const namespace of ['a', 'b'])
+      for (const namespace of ['a', 'b']) {
         await run(code, `${KUBECTL} get cm -n ${namespace}`, new RegExp(`found in ${namespace} `));
+      }
       await treeRow(code, /2 × configmaps -n \*/).waitFor();
       expect(existsSync(file)).toBe(true);
       await code.palette('Terminal: Kill All Terminals');

@@ -121,8 +121,9 @@ function neighbourTests(workbench: () => Workbench): void {
   it('shows the diagnostics of each server once', async () => {
     const code = workbench();
     // Both check documents in the order in which they were opened.
-    for (const name of ['good', 'theirs', 'ours', 'wrong.etcdlist', 'both'])
+    for (const name of ['good', 'theirs', 'ours', 'wrong.etcdlist', 'both']) {
       await code.openFile(`${name}.yaml`);
+    }
     await code.palette('Problems: Focus on Problems View');
     const one = (text: RegExp): unknown[] => [expect.stringMatching(text)];
     const expected = {

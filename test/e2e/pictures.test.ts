@@ -306,8 +306,9 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     const name = kubeconfig ? 'staging' : 'Demo cluster';
     await code.palette('View: Close All Editors');
     await resize(code, 1000);
-    if (await code.page.locator('.part.sidebar').isVisible())
+    if (await code.page.locator('.part.sidebar').isVisible()) {
       await code.palette('View: Toggle Primary Side Bar Visibility');
+    }
     await code.palette('etcd LIST: Show overview', new RegExp(`^${name}`));
     const page = await code.panelFrame(`Overview: ${name}`);
     await page.getByRole('button', { name: 'Again' }).waitFor();
@@ -391,8 +392,9 @@ describeVSCode([newestVSCode], withCluster, (workbench) => {
     await openAlone(code, 'orders.yaml');
     await connectByPalette(code, /^prod/);
     await page.locator('.squiggly-warning').first().waitFor();
-    if (await page.locator('.part.sidebar').isVisible())
+    if (await page.locator('.part.sidebar').isVisible()) {
       await code.palette('View: Toggle Primary Side Bar Visibility');
+    }
     await resize(code, 820);
     await page.locator('.codelens-decoration', { hasText: 'Pods in shop' }).waitFor();
     const refused = /server will refuse[^]*3 of Deployment orders, 2 of Job orders-migrate/;
@@ -448,8 +450,9 @@ describeVSCode([newestVSCode], { name: 'completion', files: shop, settings }, (w
     const code = workbench();
     const { keyboard, mouse } = code.page;
     await openAlone(code, 'service.yaml');
-    if (await code.page.locator('.part.sidebar').isVisible())
+    if (await code.page.locator('.part.sidebar').isVisible()) {
       await code.palette('View: Toggle Primary Side Bar Visibility');
+    }
     await resize(code, 820);
     await code.page.locator('.view-line', { hasText: 'selector:' }).click();
     await keyboard.press('Control+End');

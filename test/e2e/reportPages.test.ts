@@ -52,8 +52,9 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     const code = workbench();
     await code.palette('View: Close All Editors');
     // VS Code hides the pictures of a walkthrough in an editor of up to 950 pixels.
-    if (await code.page.locator('.part.sidebar').isVisible())
+    if (await code.page.locator('.part.sidebar').isVisible()) {
       await code.palette('View: Close Primary Side Bar');
+    }
     await openWalkthrough(code);
     await showsPicture('List the nginx Pods', '12,700 keys');
     await showsPicture('Connect to your own cluster', 'See the pages double');

@@ -59,8 +59,9 @@ async function runAllTests() {
 
 ensureInstalled();
 // The logs of the other VS Code stay: they may be those of a stage that has just failed.
-for (const name of [...vscodeVersions, 'unhandled-errors.log', 'second-try.json', 'report.json'])
+for (const name of [...vscodeVersions, 'unhandled-errors.log', 'second-try.json', 'report.json']) {
   rmSync(join(out, name), { recursive: true, force: true });
+}
 mkdirSync(out, { recursive: true });
 const missing = [
   ...getCodeServers(vscodeVersions),

@@ -155,8 +155,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
       /^Continues after \S+\/\S+$/,
       /^Revision \d+$/,
       /^Validity Still valid on demo/,
-    ])
+    ]) {
       await shown.getByRole('row', { name }).waitFor();
+    }
     await shown.getByText('When it expires').click();
     await shown.getByText('or the list may end with 410 Gone').waitFor();
     await panel.follow('Next page');

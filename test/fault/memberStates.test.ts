@@ -246,8 +246,9 @@ describe.skipIf(isMissing)('three members', () => {
     const reader = connect({ endpoints: [leader.url], tls, connectTimeoutMs: 60_000 });
     onTestFinished(() => reader.close());
     const write = () => leader.writer.put('/registry/things/large', 'x'.repeat(50_000));
-    while ((await reader.status(leader.endpoint)).dbSizeBytes < 0.85 * QUOTA_BYTES)
+    while ((await reader.status(leader.endpoint)).dbSizeBytes < 0.85 * QUOTA_BYTES) {
       await waitFor(write);
+    }
     const { revision } = await reader.status(leader.endpoint);
     await waitFor(async () => {
       await cluster.etcdctl([own], 'compact', '--physical', String(revision));

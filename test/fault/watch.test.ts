@@ -140,8 +140,9 @@ describe('a feed over an etcd that was restored', () => {
   async function start(revision: number, port: number): Promise<DemoEtcd> {
     const demo = await startDemoEtcd({ port });
     onTestFinished(() => demo.stop());
-    while (demo.store.revision < BigInt(revision))
+    while (demo.store.revision < BigInt(revision)) {
       demo.store.put(utf8('/registry/pods/a'), utf8('x'));
+    }
     return demo;
   }
 

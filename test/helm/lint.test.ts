@@ -239,8 +239,9 @@ describeHelm('lint --helm', (helm) => {
     const { found, stderr } = await lintHelm(helm, [root]);
     expect(found).toEqual(['budget.yaml:7 not-checked']);
     expect(stderr).toContain('add --values or --set');
-    for (const flag of ['--set=zone=eu-2', `--values=${join(root, 'eu.txt')}`])
+    for (const flag of ['--set=zone=eu-2', `--values=${join(root, 'eu.txt')}`]) {
       expect((await lintHelm(helm, [root, flag])).found).toEqual(['budget.yaml:7 selects-no-pod']);
+    }
   });
 
   it.each([
@@ -264,8 +265,9 @@ describeHelm('lint --helm', (helm) => {
         ...needs('shared'),
         'charts/shared-1.0.0.tgz': await packed(below('shared', LIBRARY)),
       }),
-    ])
+    ]) {
       expect((await lintHelm(helm, [root])).found).toEqual(MISSED);
+    }
   });
 
   it('names the missing helper that hides a selector, and guesses nothing', async () => {
@@ -367,8 +369,9 @@ describeHelm('lint --helm', (helm) => {
       'templates/service.yaml': '',
     };
     const root = kitchenWith(files, 'oven: { labels: { app: release-name } }');
-    for (const path of [root, join(root, 'charts/sub/templates/deployment.yaml')])
+    for (const path of [root, join(root, 'charts/sub/templates/deployment.yaml')]) {
       expect((await lintHelm(helm, [path])).found).toEqual([]);
+    }
   });
 
   it.each([

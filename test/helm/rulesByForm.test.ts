@@ -85,8 +85,9 @@ describeHelm('a fault in each form', (helm) => {
       ['overlay', [tempFolder(withOverlay(text, PATCHES, { 'prod/replicas.yaml': REPLICAS }))]],
       ['chart', ['--helm', tempFolder(chart)]],
     ]);
-    if (ruleOf(code as DiagnosticCode).severity !== 'error' && !ONLY_IN_FILES.includes(code))
+    if (ruleOf(code as DiagnosticCode).severity !== 'error' && !ONLY_IN_FILES.includes(code)) {
       forms.set('cluster', ['-A', ...(await clusterFlags(text))]);
+    }
     for (const [form, flags] of forms) {
       const { stdout } = await runCommand(['lint', '-ojson', ...flags], {
         env: { PATH: dirname(helm) },

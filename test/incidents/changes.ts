@@ -207,8 +207,9 @@ export function largeCluster(log: Log, random: Random): Log {
 export function grown(log: Log, isCulprit: IsCulprit, factor: number): Log {
   return log.flatMap((request) => {
     if (!isCulprit(request)) return [request];
-    if (request.verb === 'list' && request.stage !== 'RequestReceived')
+    if (request.verb === 'list' && request.stage !== 'RequestReceived') {
       return [withDuration(request, (ms) => ms * factor)];
+    }
     return Array.from({ length: request.verb === 'list' ? 1 : factor }, (_, i) => ({
       ...request,
       id: i === 0 ? request.id : `${request.id}-${i}`,

@@ -127,9 +127,10 @@ describe('after npm install -g', () => {
 });
 
 // This installs all packages and builds once more, so only `--all` runs it.
-if (isFull)
+if (isFull) {
   it('npm install of the git URL builds an etcd-list that npx runs', () => {
     npmIn('git', 'install', '--allow-git=root', `git+${pathToFileURL(clone).href}`);
     const output = npmIn('git', 'exec', '--no-install', '--', 'etcd-list', '--version');
     expect(output.split('\n')).toContain(version);
   });
+}

@@ -44,8 +44,9 @@ function kubeconfigText(setup: Setup, address: string, ports: Ports): string {
   const { authorities = [root], user = pluginUser(), proxy } = setup;
   const cluster: Record<string, unknown> = { server: address };
   if (authorities.length > 0) cluster['certificate-authority-data'] = btoa(bundle(authorities));
-  if (proxy && proxy.variable === undefined)
+  if (proxy && proxy.variable === undefined) {
     cluster['proxy-url'] = `${proxy.scheme}://${proxyAddress(proxy, ports.proxy)}`;
+  }
   return JSON.stringify({
     apiVersion: 'v1',
     kind: 'Config',

@@ -111,8 +111,9 @@ function readCredentials({ rawHeaders, socket }: Request, isPlain: boolean): str
   const credentials: string[] = [];
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const name = rawHeaders[i]!.toLowerCase();
-    if (name === 'authorization' || name.startsWith('impersonate-'))
+    if (name === 'authorization' || name.startsWith('impersonate-')) {
       credentials.push(`${name}: ${rawHeaders[i + 1]}`);
+    }
   }
   const tls = socket as TLSSocket;
   // A resumed session counts as authorized, even without a certificate.
@@ -135,8 +136,9 @@ function answer(request: Request, credentials: readonly string[], setup: ServerS
   const path = url.slice(basePath.length).replace(/\?.*/, '');
   const aggregated = aggregatedByPath.get(path);
   const wantsAggregated = request.headers.accept?.includes('as=APIGroupDiscoveryList');
-  if (aggregated && wantsAggregated && !setup.hasOldDiscovery)
+  if (aggregated && wantsAggregated && !setup.hasOldDiscovery) {
     return { code: 200, body: aggregated, headers: { 'content-type': AGGREGATED } };
+  }
   const body = bodyByPath.get(path);
   if (body === undefined) return failure(404, 'NotFound');
   return { code: 200, body: 'items' in body ? pageOf(body, url, setup) : body };

@@ -121,7 +121,7 @@ describe.skipIf(etcdMissing('3.7'))('an etcd without Kubernetes', () => {
       const keys = await listedKeys(client, { resource: prefix });
       expect(keys).toHaveLength(2);
       const shown: unknown[] = [client.events];
-      for (const key of keys)
+      for (const key of keys) {
         shown.push(
           await client.request('etcdList/openObject', {
             key,
@@ -130,6 +130,7 @@ describe.skipIf(etcdMissing('3.7'))('an etcd without Kubernetes', () => {
             reveal: false,
           }),
         );
+      }
       for (const format of ['json', 'yaml', 'wide']) {
         const { stdout } = await run('get', prefix, '-o', format);
         expect(stdout).toContain('login');
@@ -219,7 +220,7 @@ describe.skipIf(kineMissing())('kine', () => {
     for (const key of keys) await kine.writer.put(key, 'v');
     const client = await server.start();
     await connectTo(client, kine.url);
-    for (const prefix of ['/ap', '/', 'config/', 'fo', ''])
+    for (const prefix of ['/ap', '/', 'config/', 'fo', '']) {
       for (const readMode of ['pages', 'stream'] as const) {
         const listed = await listedKeys(client, { resource: `"${prefix}"`, limit: '1', readMode });
         // kine stores a few keys of its own.
@@ -228,5 +229,6 @@ describe.skipIf(kineMissing())('kine', () => {
           prefix,
         ).toEqual(hexOf(...keys.filter((key) => key.startsWith(prefix))));
       }
+    }
   });
 });

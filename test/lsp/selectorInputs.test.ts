@@ -107,8 +107,9 @@ describe('completion', () => {
       't|',
       'app|',
       'tr|',
-    ])
+    ]) {
       expect(await preselected(marked), marked).toBeUndefined();
+    }
     expect(await preselected('status.phas|', 'fieldSelector')).toBeUndefined();
   });
 

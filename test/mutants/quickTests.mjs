@@ -69,8 +69,9 @@ export async function openQuickTests(filters) {
           wasTrue: Object.keys(module.meta().wasTrue ?? {}),
         }),
     });
-    if (unhandledErrors.length > 0)
+    if (unhandledErrors.length > 0) {
       throw new Error(`The tests fail with nothing switched off: ${unhandledErrors[0].message}`);
+    }
   }
 
   /** Says what failed first with this condition switched off. Undefined if all files pass. */

@@ -111,8 +111,9 @@ export async function startTrino(environment: string): Promise<Trino> {
   const server = spawn(join(environment, 'bin/java'), args, { cwd });
   const closed = once(server, 'close');
   let output = '';
-  for (const stream of [server.stdout, server.stderr])
+  for (const stream of [server.stdout, server.stderr]) {
     stream.on('data', (chunk: Buffer) => (output = (output + chunk.toString()).slice(-4000)));
+  }
   const stop = async (): Promise<void> => {
     server.kill('SIGKILL');
     await closed;

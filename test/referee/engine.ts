@@ -151,8 +151,9 @@ export class Engine {
     } catch (error) {
       if (error instanceof ListFailedError) return error.cause;
       if (error instanceof StoreError) return error;
-      if (error instanceof SelectorError)
+      if (error instanceof SelectorError) {
         return new StoreError({ code: 'plain', message: error.message });
+      }
       throw error;
     }
   }

@@ -109,12 +109,14 @@ function showOrFail(value: Uint8Array, answer: Shown): OurVerdict | undefined {
   try {
     const { value: shown, damage } = show(value);
     isPrintedFromBytes(value);
-    if (damage === undefined)
+    if (damage === undefined) {
       return { error: '', json: sortedJson(named(withNewerStatus(shown), upstream, older)) };
+    }
     const places = shown['x-damaged'] as readonly string[];
     // We stop decoding at these. Upstream fails later, if at all, when it prints.
-    if (places.some((place) => / too (?:far away|many) |impossible IntOrString/.test(place)))
+    if (places.some((place) => / too (?:far away|many) |impossible IntOrString/.test(place))) {
       return undefined;
+    }
     return { error: withoutPath(places[0]!), json: '' };
   } catch (error) {
     if (error instanceof DecodeError) return { error: error.message, json: '', isListing: true };
@@ -172,8 +174,9 @@ function named(
         (theirs) =>
           theirs !== undefined && sortedJson(theirs) === sortedJson(named(inner, theirs, [])),
       ));
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return (value as readonly JsonValue[]).map((one, i) => inside(String(i), one));
+  }
   if (!isObject(value)) return value;
   return Object.fromEntries(
     Object.entries(value)

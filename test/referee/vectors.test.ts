@@ -31,8 +31,9 @@ describe.skipIf(oracleMissing())('the vectors', () => {
 
   it('have upstream’s answers for label selectors', async (context) => {
     const cases = casesOf('label-parse');
-    for (const one of cases)
+    for (const one of cases) {
       mustBeSelector(await oracle.parseSelector('labels', one.input['selector']!, []), one);
+    }
     tell(context, 'vectors', cases.length);
   });
 
@@ -40,8 +41,9 @@ describe.skipIf(oracleMissing())('the vectors', () => {
     const cases = casesOf('field-parse').filter(
       ({ input }) => input['call'] === 'parse' && !('transform' in input),
     );
-    for (const one of cases)
+    for (const one of cases) {
       mustBeSelector(await oracle.parseSelector('fields', one.input['text']!, []), one);
+    }
     tell(context, 'vectors', cases.length);
   });
 

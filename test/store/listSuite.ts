@@ -371,8 +371,9 @@ function cancelCases({ rig, stream }: Case): void {
     expect(failed.message).toContain('request did not complete within requested timeout');
     expect(failed.receipt.total.error?.code).toBe('cancelled');
     // An unlimited Range has ended before its rows are decoded.
-    if (streams(rig(), stream))
+    if (streams(rig(), stream)) {
       await expect.poll(() => proxy.calls[0]?.clientReset).toBe(cancelCode);
+    }
   });
 
   it('cancels the Range in flight when aborted during a later page', async () => {

@@ -27,8 +27,9 @@ async function start(kind: 'etcd' | 'snapshot'): Promise<WritableEtcd> {
     delete: (key) => writer.delete(key),
     compact: (revision) => writer.compact(revision),
     async open() {
-      if (kind === 'etcd')
+      if (kind === 'etcd') {
         return openSource({ kind, config: { endpoints: [url] }, ...storage }, { clock });
+      }
       await saveSnapshot(url, path);
       const { signal } = new AbortController();
       return openSource({ kind, path, signal, byteBudget: 2 ** 30, ...storage }, { clock });

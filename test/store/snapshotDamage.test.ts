@@ -59,8 +59,9 @@ describe.each(versions)('the snapshots of etcd %s', (version) => {
     beforeAll(async () => {
       // Recorded files give a commit the same result in each run.
       snapshots = isFull ? await takeSnapshots(version) : readRecording(version);
-      if (process.env['RECORD_SNAPSHOTS']?.split(',').includes(version))
+      if (process.env['RECORD_SNAPSHOTS']?.split(',').includes(version)) {
         saveRecording(version, snapshots);
+      }
     });
 
     it('get no false alarm, also after compaction and defragmentation', async () => {

@@ -76,8 +76,9 @@ describe.each(allEtcdVersions)('the past in a snapshot of etcd %s', (version) =>
         }
         const stored: unknown[] = [];
         await saved.visitRevisions(below('/r/1/'), (each) => {
-          if (each.revision > compacted)
+          if (each.revision > compacted) {
             stored.push([each.key, each.revision, each.isDeletion, latin1(each.read().value)]);
+          }
         });
         saved.close();
         const watched: unknown[] = [];
@@ -85,8 +86,9 @@ describe.each(allEtcdVersions)('the past in a snapshot of etcd %s', (version) =>
           ...below('/r/1/'),
           startRevision: compacted + 1n,
         })) {
-          for (const { type, kv } of events)
+          for (const { type, kv } of events) {
             watched.push([latin1(kv.key), kv.modRevision, type === 'delete', latin1(kv.value)]);
+          }
           if (events.at(-1)?.kv.modRevision === latest) break;
         }
         expect(stored).toEqual(watched);
@@ -112,8 +114,9 @@ describe.skipIf(etcdMissing('3.6'))('get', () => {
     await put('secrets/shop/plain', 'v1', 'Secret', { data: { pin: 'MTIzNA==' } });
     await put('configmaps/other/settings', 'v1', 'ConfigMap');
     await put('configmaps/shop/settings', 'v1', 'ConfigMap');
-    for (const namespace of ['shop', 'other'])
+    for (const namespace of ['shop', 'other']) {
       await etcd.writer.put(`/registry/secrets/${namespace}/locked`, 'k8s:enc:aescbc:v1:one:0123');
+    }
     await put(
       'apiextensions.k8s.io/customresourcedefinitions/ovens.bake.io',
       'apiextensions.k8s.io/v1',

@@ -99,10 +99,11 @@ describe.each(subjectNames())('a feed over %s', (name) => {
       const pages = ['list', 'list'];
       const operations = requests.map(({ operation }) => operation);
       if (!stream) expect(operations).toEqual(pages);
-      else
+      else {
         expect(operations).toEqual(
           subject.hasRangeStream ? ['listStream'] : ['listStream', ...pages],
         );
+      }
       expect(feeds.features.supports('RangeStream')).toBe(!stream || subject.hasRangeStream);
       const paged = requests.filter(({ operation }) => operation === 'list');
       expect(paged.map((page) => page.limit)).toEqual(paged.map(() => 10_000n));

@@ -19,8 +19,9 @@ let etcd: DemoEtcd;
 beforeAll(async () => {
   etcd = await startDemoEtcd({
     onCall: (method) => {
-      if (method.endsWith('Status'))
+      if (method.endsWith('Status')) {
         throw new CallFailure(status.PERMISSION_DENIED, 'etcdserver: permission denied');
+      }
     },
   });
   for (const name of ['kept', 'lost']) {

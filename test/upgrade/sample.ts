@@ -42,8 +42,9 @@ export function recordSample(upgrade: Upgrade, written: readonly (readonly strin
       const type = `${apiVersion} ${kind}`;
       if (!firstRelease.has(type)) firstRelease.set(type, release);
       const isConverted = answers.some((answer) => answer['apiVersion'] !== apiVersion);
-      if (isConverted && firstRelease.get(type) === release)
+      if (isConverted && firstRelease.get(type) === release) {
         lines.push(JSON.stringify({ ...value, answers }));
+      }
     }
   }
   writeFileSync(SAMPLE_FILE, `${lines.join('\n')}\n`);

@@ -109,8 +109,9 @@ async function failureOf<Context>(
   vector: unknown,
   context: Context,
 ): Promise<Failure | undefined> {
-  if (!isCase(vector))
+  if (!isCase(vector)) {
     return { id: caseId(vector), problem: 'a case of unknown shape', got: vector };
+  }
   try {
     const got = await withTimeout(Promise.resolve(runner.actual(vector, context)), caseTimeoutMs);
     if (sameColumns(got, vector.expect)) return undefined;

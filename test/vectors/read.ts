@@ -36,8 +36,9 @@ export function texts(input: Columns, column: string): string[] | null {
 /** Absent and null are both the empty list. */
 export function list(input: Columns, column: string): Columns[] {
   const value = input[column] ?? [];
-  if (!Array.isArray(value) || !value.every(isColumns))
+  if (!Array.isArray(value) || !value.every(isColumns)) {
     throw wrong(input, column, 'a list of objects');
+  }
   return value;
 }
 

@@ -26,10 +26,13 @@ function checksText({ connection, endpoints }: DoctorReport): string {
   const lacksAlarms = endpoints.some(({ checks }) =>
     checks.some(({ name, outcome }) => name === 'Alarms' && outcome === 'skipped'),
   );
-  if (first === undefined && lacksAlarms)
+  if (first === undefined && lacksAlarms) {
     return `${connection} can be read, but whether it has an alarm is unknown.`;
-  if (first === undefined)
+  }
+
+  if (first === undefined) {
     return `${connection} works: no check failed${count > 1 ? ` on its ${count} endpoints` : ''}.`;
+  }
 
   const cause = `the ${first.name} check: ${first.text.replace(/\.$/, '')}.`;
   if (count === 1) return `${connection} fails ${cause}`;

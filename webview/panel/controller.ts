@@ -120,8 +120,10 @@ export class Controller {
     if (previous.run && !state.run) this.watcher.stop();
     if (isOther) this.selectors.cancel();
     if (isOther) this.checks.request(state.query, true);
-    if (isOther || state.query.resource !== resource || state.query.namespace !== namespace)
+    if (isOther || state.query.resource !== resource || state.query.namespace !== namespace) {
       this.inspector.askAgain();
+    }
+
     this.inspector.changed(state, previous);
     this.explainer.changed(state, previous);
   }
@@ -151,8 +153,10 @@ export class Controller {
     this.setQuery({ ...(isOtherResource && this.trail.clearSelectors()), ...patch });
 
     // It is no longer the query that ran elsewhere.
-    if (intended?.by === 'history' && !sameQuery(before, this.store.state.query))
+    if (intended?.by === 'history' && !sameQuery(before, this.store.state.query)) {
       this.store.dispatch({ type: 'intended', intended: null });
+    }
+
     if (!sameSelection(before, this.store.state.query)) this.selectors.checkAfterEdit(patch);
   }
 
@@ -274,8 +278,9 @@ export class Controller {
       if (ended.end === 'invalid') this.refuse(start, ended.check);
       else if (ended.end !== 'listed' && isNewest()) {
         this.endCounting();
-        if (!isStillOpen(handle, store.state.status))
+        if (!isStillOpen(handle, store.state.status)) {
           store.dispatch({ type: 'trouble', failure: connectionChanged });
+        }
       }
     } catch (error) {
       if (!isNewest()) return;

@@ -25,9 +25,9 @@ export function listeners(
     shown: () => controller().inspector.checkAgain(),
     focusQuery: () => controller().focus('start'),
     runQuery: ({ handle, query, follow, isLink, client }) => {
-      if (!isStillOpen(handle, store.state.status))
+      if (!isStillOpen(handle, store.state.status)) {
         store.dispatch({ type: 'trouble', failure: connectionChanged });
-      else if (isLink) controller().trail.goTo(query);
+      } else if (isLink) controller().trail.goTo(query);
       else {
         store.dispatch({ type: 'tab', tab: 'rows' });
         controller().runGiven(query, follow);

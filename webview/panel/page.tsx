@@ -128,11 +128,14 @@ export function startWebview(api: VsCodeApi, root: HTMLElement): void {
     parts.announcer.follow(state, previous);
     show(state);
     focus.afterChange(held, isRunning(state.run) || state.counting);
-    if (state.trouble !== previous?.trouble)
+    if (state.trouble !== previous?.trouble) {
       root.querySelector('.banner.trouble')?.scrollIntoView({ block: 'nearest' });
+    }
+
     const before = previous && savedParts(previous);
-    if (savedParts(state).some((value, index) => value !== before?.[index]))
+    if (savedParts(state).some((value, index) => value !== before?.[index])) {
       api.setState(savedState(state));
+    }
   });
   window.addEventListener(
     'pagehide',

@@ -366,8 +366,9 @@ function withConnection(
   const isKnown = known.some(({ source }) => isOpen(source, status));
 
   // The menu must offer the open source, so an unknown one is added. It always has the demo.
-  if (status.state !== 'connected' || status.isDemo || isKnown)
+  if (status.state !== 'connected' || status.isDemo || isKnown) {
     return { status, connections: known };
+  }
 
   const { source, name } = status;
   return { status, connections: [...known, { source, name, detail: '' }] };

@@ -89,8 +89,9 @@ function show(page: VNode | null): void {
   render(page, document.querySelector('main') ?? document.body);
 
   // If the focused button has disappeared, a keyboard user needs a new place on the page.
-  if (focused instanceof HTMLButtonElement && !focused.checkVisibility())
+  if (focused instanceof HTMLButtonElement && !focused.checkVisibility()) {
     (document.getElementById('refresh') ?? document.getElementById('answer'))?.focus();
+  }
 }
 
 /** Says when a report was read, and whether it is outdated. Hidden while a fresh report still grows. */

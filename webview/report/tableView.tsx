@@ -240,11 +240,13 @@ export function CellView({ cell }: { readonly cell: Cell | undefined }): VNode |
   if (cell.certainty === 'estimated') return <i title="Estimated">{text}</i>;
 
   // Screen readers skip a bare dash, so it gets a name.
-  if (cell.certainty === 'unknown')
+  if (cell.certainty === 'unknown') {
     return (
       <span role="img" aria-label="unknown" title="Unknown">
         {text}
       </span>
     );
+  }
+
   return <>{text}</>;
 }

@@ -35,8 +35,9 @@ const textCell = (text: string): Cell => ({ value: text, text, certainty: 'measu
 /** Gives each row that has a scope its largest objects as children, each object once. */
 function withObjects(row: UsageRow, report: UsageReport): UsageRow {
   const scope = row.item?.scope;
-  if (scope === undefined)
+  if (scope === undefined) {
     return { ...row, children: (row.children ?? []).map((each) => withObjects(each, report)) };
+  }
 
   const opened = openedRow(report, scope);
   const objects = [...report.objects, ...(opened?.objects ?? [])]
@@ -55,8 +56,11 @@ function withObjects(row: UsageRow, report: UsageReport): UsageRow {
     });
   const message = (text: string): UsageRow => ({ cells: [textCell(text)] });
   if (opened === undefined) return { ...row, children: [...objects, message('Reading objects…')] };
-  if (opened.failure !== undefined)
+
+  if (opened.failure !== undefined) {
     return { ...row, children: [message(opened.failure), ...objects] };
+  }
+
   return { ...row, children: objects.length > 0 ? objects : [message('No object stands out.')] };
 }
 
@@ -131,8 +135,9 @@ export function ResourceTree({ report, send }: UsageProps): VNode | null {
         action={(row) => actionOf(row, send)}
         startsOpen={isBlamed}
         onOpen={({ item }) => {
-          if (item?.scope && !openedRow(report, item.scope))
+          if (item?.scope && !openedRow(report, item.scope)) {
             send({ kind: 'readObjects', list: item.scope });
+          }
         }}
       />
     </>

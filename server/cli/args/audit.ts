@@ -145,11 +145,16 @@ export const auditCommand: CommandSpec<typeof FLAGS, AuditPlan | AuditQueryPlan>
 function requestFilter(given: Given<typeof FLAGS>): RequestFilter | undefined {
   const { requests, since, until, caller, suffered, slow, status } = readFlags(FLAGS, given);
   const [filter] = givenFlags(REQUEST_FLAGS, given);
-  if (!requests && filter)
+  if (!requests && filter) {
     throw usageError(`${filter.name} selects single requests: add --requests`);
+  }
+
   if (!requests) return undefined;
-  if (given.top !== undefined)
+
+  if (given.top !== undefined) {
     throw usageError('--requests prints all requests that match: leave out --top');
+  }
+
   return { since, until, caller, suffered, slowMs: slow, statuses: status };
 }
 

@@ -227,8 +227,9 @@ function refuseOwnFlags(words: readonly string[]): void {
     const word = words[i] ?? '';
     const option = own.options.find(({ long }) => long === word.split('=')[0]);
     if (option === undefined) rest.push(word);
-    else
+    else {
       found.push(word, ...(option.required && !word.includes('=') ? words.slice(++i, i + 1) : []));
+    }
   }
 
   if (found.length === 0) return;

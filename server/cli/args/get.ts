@@ -291,13 +291,18 @@ function parseWatch(given: GetFlags): WatchPlan | undefined {
 function parseRevision(given: GetFlags): bigint | undefined {
   const { revision } = readFlags(PAST_FLAGS, given);
   if (revision === undefined) return undefined;
-  if (given.resourceVersion !== undefined || given.resourceVersionMatch !== undefined)
+
+  if (given.resourceVersion !== undefined || given.resourceVersionMatch !== undefined) {
     throw usageError('use either --revision, or --resource-version with --resource-version-match');
-  if (given.watch || given.watchOnly)
+  }
+
+  if (given.watch || given.watchOnly) {
     throw new AdviceError(
       (advise) =>
         `--revision cannot be watched: "${advise('history RESOURCE')}" shows the changes since`,
     );
+  }
+
   return revision;
 }
 

@@ -52,8 +52,9 @@ export const historyCommand: CommandSpec<typeof FLAGS, HistoryPlan> = {
   operands: { '[resource|key]': '', '[name]': '' },
   flags: FLAGS,
   plan(operands, given, { env }) {
-    if (operands.length === 0 && given.prefix === undefined)
+    if (operands.length === 0 && given.prefix === undefined) {
       throw usageError('history needs a resource, such as pods, or a key');
+    }
 
     const own = readFlags(OWN_FLAGS, given);
     const { limit: _limit, ...selection } = given;

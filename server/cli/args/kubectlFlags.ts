@@ -87,8 +87,10 @@ export function flagAdvice(command: string, given: string, advise: Advise): stri
 
   // A short flag may have its value attached, as in `-v6`.
   const flag = /^-[^-]/.test(given) ? given.slice(0, 2) : given;
-  if (['-w', '--watch', '--watch-only'].includes(flag))
+  if (['-w', '--watch', '--watch-only'].includes(flag)) {
     return `to see changes, use "${advise('get RESOURCE --watch')}"`;
+  }
+
   return ADVICE.get(flag) ?? (command === 'get' ? etcdctlAdvice(flag, advise) : undefined);
 }
 

@@ -115,16 +115,25 @@ export const lintCommand: CommandSpec<typeof FLAGS, LintPlan> = {
     }
 
     const flags = readFlags({ ...LINT_FLAGS, ...CLUSTER_FLAGS }, given);
-    if (flags.explain !== undefined && (paths.length > 0 || connection !== undefined))
+    if (flags.explain !== undefined && (paths.length > 0 || connection !== undefined)) {
       throw usageError('--explain checks nothing: leave out the files and the cluster');
+    }
+
     if (flags.helm && paths.length === 0) throw usageError('--helm needs the folder of a chart');
-    if (!flags.helm && flags.values.length + flags.set.length > 0)
+
+    if (!flags.helm && flags.values.length + flags.set.length > 0) {
       throw usageError('--values and --set need --helm');
+    }
+
     if (!flags.helm && flags.release !== undefined) throw usageError('--release needs --helm');
-    if (flags.base !== undefined && connection !== undefined)
+
+    if (flags.base !== undefined && connection !== undefined) {
       throw usageError('--base compares with Git in place of a cluster: leave out one of them');
-    if (flags.base !== undefined && [...paths, ...flags.values].includes('-'))
+    }
+
+    if (flags.base !== undefined && [...paths, ...flags.values].includes('-')) {
       throw usageError('--base cannot find standard input in Git: name files or folders');
+    }
 
     const codes = flags.ignore.map((code) => oneOf('--ignore', code, CODES));
     return { command: 'lint', paths, ...flags, ignore: codes, connection };
@@ -138,10 +147,12 @@ function clusterConnection(
 ): ConnectionPlan | undefined {
   const flags = readFlags(CLUSTER_FLAGS, given);
   if (flags.live || namesEtcd(given, {}) || contextPlan(given) !== undefined) {
-    if (flags.allNamespaces && paths.length > 0)
+    if (flags.allNamespaces && paths.length > 0) {
       throw usageError(
         '-A checks what is stored, and files name their own namespaces: leave out one of them',
       );
+    }
+
     return sourcePlan(given, env);
   }
 

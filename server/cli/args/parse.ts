@@ -63,8 +63,10 @@ export function parseArgs(argv: readonly string[], options: ParseOptions): Parse
     withTypedSource(command, argv, options) ?? withoutSource(command);
   const program = buildProgram(options, printed, (plan) => void plans.push(plan), advise);
   const snapshots: string[] = [];
-  for (const command of program.commands)
+  for (const command of program.commands) {
     command.on('option:snapshot', (file: string) => snapshots.push(file));
+  }
+
   if (argv.length === 0) {
     return { kind: 'text', text: introduction(program, options.width), exitCode: ExitCode.usage };
   }
@@ -192,8 +194,10 @@ export function buildProgram(
     parent = program,
   ): void => {
     const command = shape(parent.command(name).description(spec.description), spec.help);
-    for (const [syntax, about] of Object.entries(spec.operands ?? {}))
+    for (const [syntax, about] of Object.entries(spec.operands ?? {})) {
       command.argument(syntax, about);
+    }
+
     spec.configure?.(command);
     addFlags(command, spec.flags).action(() =>
       accept(spec.plan(command.args, command.opts<Given<T>>(), options)),
@@ -239,8 +243,10 @@ export function buildProgram(
     operands: { '[shell]': shells.join('|') },
     flags: { candidates: toggle('--candidates', undefined) },
     plan([shell], { candidates }) {
-      if (shell !== undefined)
+      if (shell !== undefined) {
         return { command: 'completion', shell: oneOf('SHELL', shell, shells) };
+      }
+
       if (candidates === true) return { command: 'completion', shell };
 
       throw usageError(`completion needs a shell: ${shells.join(', ')}`);

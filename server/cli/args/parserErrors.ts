@@ -74,12 +74,14 @@ function describeParserError(command: Command, error: CommanderError, advise: Ad
 
 function unknownFlag(command: Command, given: string): string {
   const flag = given.split('=')[0] ?? given;
-  if (command.name() === 'explain' && flag === '--revision')
+  if (command.name() === 'explain' && flag === '--revision') {
     return 'explain has no --revision: use --resource-version=N --resource-version-match=Exact';
+  }
 
   const [selectorFlag] = /^(?:-l|--selector|--field-selector)(?![\w-])/.exec(flag) ?? [];
-  if (command.name() === 'explain' && selectorFlag !== undefined)
+  if (command.name() === 'explain' && selectorFlag !== undefined) {
     return `unknown flag ${selectorFlag}: put it inside the quotes of a command, or after a resource, as in "etcd-list explain pods ${selectorFlag} SELECTOR"`;
+  }
 
   const known = longFlags(command);
   const hasFlag = ({ options }: Command): boolean =>

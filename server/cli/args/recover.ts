@@ -37,13 +37,15 @@ export const recoverCommand: CommandSpec<typeof FLAGS, RecoverPlan> = {
   operands: { '[resource]': '', '[name]': '' },
   flags: FLAGS,
   plan([first, ...rest], given, { env }) {
-    if (given.context !== undefined)
+    if (given.context !== undefined) {
       throw usageError('a context has no history: recover needs --snapshot or --endpoints');
+    }
 
     const own = readFlags(OWN_FLAGS, given);
     const { namespace = '', revision } = own;
-    if (first === undefined && namespace === '')
+    if (first === undefined && namespace === '') {
       throw usageError('recover needs an object, such as "deployment web -n shop", or only -n');
+    }
 
     const words = [...(first?.split('/') ?? []), ...rest];
     const [resource, name] = words;

@@ -76,8 +76,9 @@ export const runCommand: CommandSpec<typeof FLAGS, RunPlan> = {
   },
   flags: FLAGS,
   plan([file = '', ...names], given, { env, isTerminal }) {
-    if (file === '')
+    if (file === '') {
       throw usageError('FILE is missing: name a query file, or - for standard input');
+    }
 
     refuseEngineFlags(given);
     const flags = readFlags(RUN_FLAGS, given);

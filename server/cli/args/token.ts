@@ -58,20 +58,25 @@ export const encodeCommand: CommandSpec<typeof ENCODE_FLAGS, TokenPlan> = {
   help: tokenEncodeHelp,
   flags: ENCODE_FLAGS,
   plan(_operands, given) {
-    if (given.rv === undefined)
+    if (given.rv === undefined) {
       throw usageError('token encode needs --rv, the revision of the list');
+    }
 
     const revision = parseTokenRevision('--rv', given.rv);
     if (given.start !== undefined) {
-      if (given.key !== undefined)
+      if (given.key !== undefined) {
         throw usageError(
           'use either --start (the first key to read) or --key (the last key that was read)',
         );
+      }
+
       if (given.start === '') throw usageError('--start must not be empty');
-      if (given.start.startsWith('/'))
+
+      if (given.start.startsWith('/')) {
         throw usageError(
           `--start "${cellText(given.start)}" must not begin with a slash: use the key below the prefix, such as web/nginx-1`,
         );
+      }
 
       const prefix = parsePrefix(given.prefix);
       return { command: 'token encode', revision, key: prefix + given.start, prefix };

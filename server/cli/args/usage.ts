@@ -72,8 +72,9 @@ export const usageCommand: CommandSpec<typeof FLAGS, UsagePlan | ServerUsagePlan
       };
     }
 
-    if (metrics === '')
+    if (metrics === '') {
       throw usageError('--metrics is empty: give a file, or - for standard input');
+    }
 
     if (metrics !== undefined && (hasContext || namesEtcd(given, {}))) {
       throw usageError(

@@ -101,8 +101,9 @@ function axisLine(columns: AuditTimeline, entries: readonly AuditEpisode[]): str
   let axis = marks.join('').padEnd(width);
   const label = (at: number, column: number): void => {
     // Skip a time that would overlap or touch another one.
-    if (column >= 0 && !/\d/.test(axis.slice(Math.max(0, column - 1), column + width + 1)))
+    if (column >= 0 && !/\d/.test(axis.slice(Math.max(0, column - 1), column + width + 1))) {
       axis = axis.slice(0, column) + timeText(at) + axis.slice(column + width);
+    }
   };
 
   for (const { since } of episodes.slice(0, 1)) label(since, columnOf(since) - width);

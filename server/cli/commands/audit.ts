@@ -122,10 +122,12 @@ async function printRequests(
   }
 
   if (count > 0) return;
-  if (logs.files.length === 0)
+
+  if (logs.files.length === 0) {
     throw failure(
       'no request was found: --requests needs an audit log, or a log of kube-apiserver or etcd',
     );
+  }
 
   const advice =
     isPipe && filter.caller !== undefined

@@ -90,8 +90,10 @@ async function confirmComparison(job: CompareJob): Promise<boolean> {
   const lacksStream = ways.includes('stream') && (await refusesStream(job));
   const forecasts = forecastOf(sample, { ...subject, ways, limit: Number(limit), lacksStream });
   printAsNotes(describeForecast(forecasts, sample, subject, rounds), context);
-  if (sample.keys === 0 && mayBeKey(plan))
+  if (sample.keys === 0 && mayBeKey(plan)) {
     note(context, `${MAYBE_KEY}: ${sameSourceCommand(['get', plan.request.resource], context)}`);
+  }
+
   if (sample.keys === 0 && target.kind === 'objects') await noteEmptyRoot(session.source, context);
   if (plan.yes || context.confirm === undefined) return true;
 

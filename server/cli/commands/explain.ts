@@ -33,8 +33,9 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
   const readsObjects = plan.cost.kind === 'measure';
   const options = { readsObjects, decrypts: readsObjects, needsEtcd: namesEtcd(plan.given, {}) };
   const inputs = new ClusterInputs(plan, context, options);
-  if (plan.script)
+  if (plan.script) {
     return runOnScript(plan.script, plan, context, inputs).finally(() => inputs.close());
+  }
 
   const { results, paste } = await explainQueries(plan, context, inputs)
     .then(async ({ queries, paste }) => ({

@@ -189,8 +189,9 @@ export async function getInSession(
   }
 
   const hasSizes = asksFor !== 'metadata';
-  if (hasSizes && plan.receipt === 'text' && !plan.watch)
+  if (hasSizes && plan.receipt === 'text' && !plan.watch) {
     writer = withSizeNote(writer, new LargeObjects(source, list), context);
+  }
 
   writer = withFormatNote(writer, list.target, plan, context, formatNotes);
   const watch =
@@ -213,8 +214,10 @@ export async function getInSession(
 
     // A watch would hide that its list is incomplete: that error is printed when the command ends.
     const isIncomplete = Boolean(context.lateErrors?.length);
-    if (last !== undefined && !isIncomplete)
+    if (last !== undefined && !isIncomplete) {
       await watch?.follow(source, list, last.resourceVersion, engine);
+    }
+
     return { token: last?.continueToken ?? '', cost };
   } catch (error) {
     throw withoutSkipHint(plan, error);
@@ -535,10 +538,13 @@ function emptyPrefixAdvice({ request, options, keyPrefix }: PreparedList): strin
 /** Whether a whole list of the present is empty, and its label selector may be the cause. */
 function isSelectorMiss(outcome: PrintedList, { source, plan: { request } }: Listing): boolean {
   const { last, rows, skipped, emptyRoot, cost } = outcome;
-  if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '')
+  if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '') {
     return false;
-  if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request))
+  }
+
+  if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request)) {
     return false;
+  }
 
   // The objects are somewhere else, as another message says.
   if (emptyRoot !== undefined || otherEtcdIn(cost) !== undefined) return false;

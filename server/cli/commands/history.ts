@@ -42,21 +42,25 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
   const { request, limit = DEFAULT_CHANGES, deleted, diff, showSecrets } = plan;
   const { signal, notes, rows } = context;
   return withSession(plan, context, async ({ source }) => {
-    if (source.cannot.history !== undefined)
+    if (source.cannot.history !== undefined) {
       throw usageError(source.cannot.history + watchHint(plan, context));
+    }
 
     const list = await source
       .prepare(request, { signal, notice: noticePrinter(context) })
       .catch((error: unknown) => {
-        if (error instanceof TargetError && error.kind === 'unknownResource')
+        if (error instanceof TargetError && error.kind === 'unknownResource') {
           note(context, 'if a CRD was deleted, give a prefix: /registry/GROUP/PLURAL/');
+        }
+
         throw error;
       });
     const hasPrefixFlag = plan.prefix !== undefined;
     const keys = keysOf(list, hasPrefixFlag);
     const isOneKey = keys.rangeEnd === undefined;
-    if (isOneKey && isPrefix(request) && (request.labelSelector || request.namespace))
+    if (isOneKey && isPrefix(request) && (request.labelSelector || request.namespace)) {
       throw usageError('-l and -n cannot be used with one key: end a prefix with a slash');
+    }
 
     const query = {
       list,
@@ -76,8 +80,10 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     } else if (changes.length === 0) {
       const hint =
         isOneKey && isPrefix(request) ? '; end a prefix with a slash, or use --prefix' : '';
-      if (!isIncomplete(history, plan))
+      if (!isIncomplete(history, plan)) {
         notes.line(nothingFound(deleted ? 'deletions' : 'changes', source) + hint);
+      }
+
       if (isPrefix(request)) await noteOtherRoots(utf8Lossy(keys.key), source, context);
       else await noteEmptyRoot(source, context);
     } else if (diff) {
@@ -87,8 +93,10 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
       await rows.write(tableText(changes, plan, isOneKey));
     }
 
-    if (changes.some(({ unknown }) => unknown === 'unreadable'))
+    if (changes.some(({ unknown }) => unknown === 'unreadable')) {
       note(context, source.etcd?.encryption ? NOT_DECRYPTED : ADD_CONFIG);
+    }
+
     if (isOneKey && isPrefix(request)) await noteRefusedBelow(keys.key, source, context);
     printFooter(history, plan, context);
   });
@@ -123,8 +131,9 @@ async function noteRefusedBelow(
 async function noteOtherRoots(key: string, { etcd }: Source, context: Context): Promise<void> {
   // A single NUL stands for all keys.
   const roots = etcd && key !== '\0' ? await findKnownRoots(etcd.reader, context.signal) : [];
-  if (roots.length > 0 && !roots.some((root) => key.startsWith(root) || root.startsWith(key)))
+  if (roots.length > 0 && !roots.some((root) => key.startsWith(root) || root.startsWith(key))) {
     note(context, `this cluster stores its objects below ${roots.join(' and ')}`);
+  }
 }
 
 function tableText(changes: readonly Change[], plan: HistoryPlan, isOneKey: boolean): string {
@@ -175,8 +184,9 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
   if (deletion !== undefined) {
     const command = lastStateCommand(deletion, plan, context);
     context.notes.line(`to print the last state of ${cellText(objectName(deletion))}: ${command}`);
-    if (plan.deleted && (history.hasKubernetes || !isPrefix(plan.request)))
+    if (plan.deleted && (history.hasKubernetes || !isPrefix(plan.request))) {
       context.notes.line(recoverHint(deletion, plan, context));
+    }
   }
 
   if (hasMore) note(context, 'there are older changes: --limit=0 shows all');
@@ -202,8 +212,9 @@ function recoverHint({ namespace, name }: Change, plan: HistoryPlan, context: Co
   const { request } = plan;
   const command = (object: string, place: string): string =>
     sameSourceCommand(['recover', object, ...(place === '' ? [] : ['-n', place])], context);
-  if (!isPrefix(request))
+  if (!isPrefix(request)) {
     return `to get it back: ${command(`${request.resource}/${name}`, namespace)}`;
+  }
 
   // A key does not show how its resource is called, and the last deletion is often a workload's Pod.
   return `to get an object back, fill in: ${command('RESOURCE/NAME', request.namespace || 'NAMESPACE')}`;

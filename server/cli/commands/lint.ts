@@ -44,8 +44,10 @@ export async function runLint(
   const lines = isAssistant ? hidden : [...gapLines(files), ...hidden];
 
   // With no errors and no --fail-on, nothing else would explain the exit code.
-  if (failing !== undefined && plan.failOn === undefined && totalCounts(files).error === 0)
+  if (failing !== undefined && plan.failOn === undefined && totalCounts(files).error === 0) {
     lines.push(`The check fails, because the project file has failOn: ${failing.failOn}.`);
+  }
+
   const lint = sameSourceCommand(['lint'], context);
   if (report.cluster) lines.push(...uncheckedLines(report.cluster, lint), costText(report.cluster));
   if (report.base) lines.push(baseLine(report.base, given.verbose));

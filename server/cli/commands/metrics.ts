@@ -63,8 +63,10 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
   await writeAnswer(output, context);
   handOver(context, () => ({ kind: 'metrics', document: metricsDocument(report) }));
   if (plan.context) noteUsageCommand(report.verdict.findings, context);
-  if (plan.output !== 'json')
+  if (plan.output !== 'json') {
     repeatVerdict(output, [describeMetrics(report, { top: 1, isVerbose: false })], context);
+  }
+
   return ExitCode.done;
 }
 

@@ -74,8 +74,10 @@ async function readStatuses(
       if (!isDenied(error)) failures.push(error);
 
       // The failure of an only endpoint is thrown below, and must not be printed twice.
-      if (isDenied(error) || etcd.endpoints.length > 1)
+      if (isDenied(error) || etcd.endpoints.length > 1) {
         warn(context, describeError(error, context).text);
+      }
+
       rows.push([endpoint, '-', '-', '-', '-', isDenied(error) ? 'unknown' : 'no answer']);
     }
   }

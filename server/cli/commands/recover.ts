@@ -33,20 +33,23 @@ export async function runRecover(plan: RecoverPlan, context: Context): Promise<E
   try {
     return await withSession(plan, context, ({ source }) => printRecovery(source, plan, context));
   } catch (error) {
-    if (context.signal.aborted || error instanceof StoppedError || error instanceof RequestError)
+    if (context.signal.aborted || error instanceof StoppedError || error instanceof RequestError) {
       throw error;
+    }
 
     // The disks cannot wait until the user has found a source that works.
     for (const line of numbered([keepDisks([plan.query.namespace])])) context.notes.line(line);
-    if (error instanceof TargetError && error.kind === 'unknownResource')
+    if (error instanceof TargetError && error.kind === 'unknownResource') {
       note(
         context,
         `${DELETED_DEFINITION}: ${sameSourceCommand(['history', 'crd', '--deleted'], context)}`,
       );
+    }
 
     // Without --revision we start at the latest one, so the compaction came during the recovery.
-    if (!plan.query.revision && isEtcdError(error, 'compacted'))
+    if (!plan.query.revision && isEtcdError(error, 'compacted')) {
       throw new CliError(INTERRUPTED, ExitCode.expired, { cause: error });
+    }
 
     throw error;
   }
@@ -62,8 +65,9 @@ async function printRecovery(
   if (source.cannot.history !== undefined) throw usageError(source.cannot.history);
 
   // Other commands read a file with a wrong checksum, but people apply this output.
-  if (source.snapshot?.damage !== undefined && !plan.skipUnreadable)
+  if (source.snapshot?.damage !== undefined && !plan.skipUnreadable) {
     throw failure('no manifests are printed. To read what is left, add --skip-unreadable');
+  }
 
   const options = { ...historyOptions(yes, context), notice: noticePrinter(context), clock };
   const recovery = await recover(source, query, { ...options, showSecrets }).finally(() =>
@@ -74,8 +78,9 @@ async function printRecovery(
   const wording = { ...ADVICE, query, hasSecrets: showSecrets, verbose, command };
   for (const line of accountLines(recovery, wording)) notes.line(line);
   if (recovery.plan.entries.length === 0) await noteEmptyRoot(source, context);
-  if (source.snapshot === undefined)
+  if (source.snapshot === undefined) {
     for (const text of liveHistoryNotes(recovery.search.cost)) note(context, text);
+  }
 
   // The urgent step has scrolled away by now.
   if (mayLoseDisks(recovery)) notes.line('Begin with step 1: it keeps the disks.');

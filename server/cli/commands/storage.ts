@@ -91,12 +91,16 @@ export async function printStorage(
   else if (resources.length > 0) await rows.write(storageText(resources, textOptions));
   else notes.line(nothingFound('objects', source));
   if (resources.length === 0) await noteEmptyRoot(source, context);
-  if (output === 'json')
+  if (output === 'json') {
     for (const gap of describeCountGaps(resources, otherRoots)) warn(context, gap);
+  }
+
   if (cut) warn(context, describeCut(cut));
   if (etcd.isMixed) warn(context, MIXED_REVISIONS);
-  if (skipped.length > 0)
+  if (skipped.length > 0) {
     note(context, `skipped, since they are not resources: ${skipped.join(', ')}`);
+  }
+
   note(context, `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}`);
   note(context, 'older revisions and backups may need keys and versions that are not listed here');
 }

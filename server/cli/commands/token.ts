@@ -109,8 +109,10 @@ async function checkOnSource(
     const { title, detail } = describeTokenOnEtcd(result, name);
 
     // A negative revision means the latest one, which never expires.
-    if (token.resourceVersion > 0n)
+    if (token.resourceVersion > 0n) {
       note(context, lowerFirst(`${title}. ${detail} ${standIn}`.trim()));
+    }
+
     if (result.kind === 'future') throw result.error;
   });
 }
@@ -182,8 +184,10 @@ function encode(plan: Extract<TokenPlan, { command: 'token encode' }>): string {
   }
 
   const roundTripped = decodeOrFail(token, plan.prefix);
-  if (!equalBytes(roundTripped.key, key))
+  if (!equalBytes(roundTripped.key, key)) {
     throw usageError(`the start key ${keyText(key)} cannot be encoded in a token`);
+  }
+
   return token;
 }
 

@@ -118,8 +118,10 @@ function expiredText(
 
   const gone = `410 Gone: ${upstream}`;
   const held = isStoreError(error) ? heldRevisions(error.cause) : undefined;
-  if (token === undefined)
+  if (token === undefined) {
     return `${gone}\nthis revision is compacted: ${held ?? FLAG_REMEDIES.startAgain}`;
+  }
+
   return `${gone}\n${hint?.(token) ?? `continue token: ${token}`}`;
 }
 
@@ -153,8 +155,10 @@ export function commandError(error: unknown): CommandError {
   if (error instanceof ListFailedError) return commandError(error.cause);
   if (error instanceof CliError) return { code: error.code, message: error.message };
   if (error instanceof ClusterError) return { code: 'failed', message: error.message };
-  if (error instanceof NotFoundError)
+
+  if (error instanceof NotFoundError) {
     return { code: 'notFound', message: describeError(error).text };
+  }
 
   if (error instanceof TokenLoopError) {
     return { code: 'tokenLeadsBack', message: describeError(error).text };
@@ -198,8 +202,10 @@ function textWithNextStep(thrown: unknown, context: Context): string | undefined
   const cause = isStoreError(error) ? error.cause : error;
 
   // If the user named no etcd, we only tried the default endpoint, so say how to name a source.
-  if (cause instanceof EtcdError && cause.fault === 'noListener')
+  if (cause instanceof EtcdError && cause.fault === 'noListener') {
     return invocation.source?.namesEtcd === false ? noSourceText(invocation) : undefined;
+  }
+
   if (!(error instanceof NotFoundError) || !error.hasHistory || error.emptyRoot) return undefined;
 
   const { resource, object, namespace } = error;

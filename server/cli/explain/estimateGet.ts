@@ -142,8 +142,10 @@ export function printEstimateComparison(
   }
 
   for (const line of comparisonLines(row, figures)) context.notes.line(line);
-  for (const line of toTheEnd.flatMap((text) => wrapText(text, '', '', lineWidth(context.notes))))
+  for (const line of toTheEnd.flatMap((text) => wrapText(text, '', '', lineWidth(context.notes)))) {
     context.notes.line(line);
+  }
+
   if (leftOut > 0) {
     note(
       context,

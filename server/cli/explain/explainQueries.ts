@@ -125,14 +125,18 @@ export async function explainQueries(
     const asked = requireResource(explainRequestOf(request), isBare);
 
     // `PROGRAM list` looks like a resource and a name.
-    if (/^(?:list|ls)$/.test(request.name ?? '') && !mayBeListName(request.resource))
+    if (/^(?:list|ls)$/.test(request.name ?? '') && !mayBeListName(request.resource)) {
       note(
         context,
         `"${request.name}" is read as an object's name. If you mean a program: ${otherCommandText('')}`,
       );
+    }
+
     for (const text of requestAdvice(request)) warn(context, text);
-    for (const flag of new Set(words.flatMap((word) => UNUSED_FLAG.exec(word) ?? [])))
+    for (const flag of new Set(words.flatMap((word) => UNUSED_FLAG.exec(word) ?? []))) {
       warn(context, ignoring(flag));
+    }
+
     for (const text of listSurprises(asked, words)) note(context, text);
     const word = glossaryLine(bareWords) === undefined ? asked.resource : bareWords;
     const query = {
@@ -164,8 +168,12 @@ export async function explainQueries(
   const isShort = file === STDIN && given.length <= MAX_REQUEST_LENGTH;
   if (isShort && !isExplained && isArgumentLine(given, mayBeListName)) {
     const words = wordsOf(given.trim());
-    for (const flag of words.flatMap((word) => /^(?:-o|--output|--feature-gates)/.exec(word) ?? []))
+    for (const flag of words.flatMap(
+      (word) => /^(?:-o|--output|--feature-gates)/.exec(word) ?? [],
+    )) {
       warn(context, `ignoring ${flag} in standard input: give it to explain`);
+    }
+
     return explainRequest(listOfWords(words), words);
   }
 
@@ -206,15 +214,18 @@ export async function explainQueries(
 
     const names = subject.kind === 'file' ? subject.names : [];
     const queries = chooseQueries(document, names, name);
-    if (context.confinement && queries.length > MAX_ASSISTANT_QUERIES)
+    if (context.confinement && queries.length > MAX_ASSISTANT_QUERIES) {
       throw usageError(
         `the text has over ${MAX_ASSISTANT_QUERIES} queries: give one request or error`,
       );
+    }
 
     const { diagnostics } = document.analyze();
     const clusters = queries.flatMap(({ sent }) => sent?.cluster ?? []);
-    for (const each of new Set(queries.flatMap((query) => flagWarnings(query, diagnostics))))
+    for (const each of new Set(queries.flatMap((query) => flagWarnings(query, diagnostics)))) {
       warn(context, each);
+    }
+
     for (const flags of ignoredContextFlags(clusters, plan.connection)) {
       warn(
         context,
@@ -222,8 +233,10 @@ export async function explainQueries(
       );
     }
 
-    for (const each of new Set(queries.flatMap((query) => surprisesOf(query, text))))
+    for (const each of new Set(queries.flatMap((query) => surprisesOf(query, text)))) {
       note(context, each);
+    }
+
     const found = queries.flatMap((query) => {
       // The address in a log line may be that of any other server.
       if (!isQuery && (query.request ?? query.sent) === undefined) return [];

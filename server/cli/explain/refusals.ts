@@ -33,14 +33,16 @@ export function unknownText(text: string): CliError {
   const line = withPlainCharacters(text).trim();
 
   // After a command's output, the question is about that output.
-  if (isOtherCommand(text.trim()) && !line.includes('\n'))
+  if (isOtherCommand(text.trim()) && !line.includes('\n')) {
     return usageError(otherCommandText(line));
+  }
 
   const [check] = findFailedChecks(line);
-  if (check !== undefined)
+  if (check !== undefined) {
     return usageError(
       `explain knows no reason for the failed check ${check}: look for its name in the API server's log`,
     );
+  }
 
   const unknown = glossaryLine(line) ?? 'explain does not know this text';
   return usageError(adviseSelector(line) ?? `${unknown}\n${WHAT_TO_TRY}`);
@@ -57,8 +59,10 @@ const USUAL_LABEL =
 /** Puts a selector or an option of a list into a command with a resource. Undefined for any other text. */
 function adviseSelector(text: string): string | undefined {
   if (text.length > MAX_SELECTOR_LENGTH || !SELECTOR.test(text)) return undefined;
-  if (LIST_OPTION.test(text))
+
+  if (LIST_OPTION.test(text)) {
     return `an option of a list needs a resource, such as: etcd-list explain ${shellWord(`/api/v1/pods?${text}`)}`;
+  }
 
   const keys = [...text.matchAll(REQUIREMENT)].map(([, key = '']) => key);
 

@@ -33,10 +33,11 @@ export function baseLine({ title, compared, notCompared }: BaseReport, namesAll:
   const unchanged = new Set(
     notCompared.filter((it) => !named.includes(it)).map(({ file }) => file),
   );
-  if (unchanged.size > 0)
+  if (unchanged.size > 0) {
     sentences.push(
       `Skipped ${counted(unchanged.size, 'unchanged path')} that we cannot compare (see --verbose).`,
     );
+  }
 
   return cellText(sentences.join(' '));
 }

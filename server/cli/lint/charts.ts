@@ -48,10 +48,11 @@ export async function lintCharts(
   const signal = AbortSignal.any([context.signal, stop.signal]);
   const folders = plan.paths.map((path) => resolve(path));
   const packed = plan.paths.find((path) => /\.tgz$/i.test(path));
-  if (packed !== undefined)
+  if (packed !== undefined) {
     throw usageError(
       `${shownName(packed)} is packed: unpack it with tar -xzf, and name the chart's folder`,
     );
+  }
 
   const helm = helmOf(env, folders);
   const values = await Promise.all(plan.values.map((path) => readValues(path, context)));
@@ -105,8 +106,9 @@ export async function lintCharts(
   const length = Math.min(availableParallelism() + 1, MAX_PARALLEL);
 
   // After Ctrl-C, each must still remove its folder.
-  for (const ended of await Promise.allSettled(Array.from({ length }, work)))
+  for (const ended of await Promise.allSettled(Array.from({ length }, work))) {
     if (ended.status === 'rejected') throw ended.reason;
+  }
 
   // A dependency's own fault is reported once, not for each chart that uses it.
   const isNew = (found: Finding): boolean => {
@@ -122,8 +124,10 @@ export async function lintCharts(
     return !own.some((it) => it.code === found.code && it.span.start === span.start);
   };
 
-  for (const [path, each] of templates)
+  for (const [path, each] of templates) {
     templates.set(path, { ...each, diagnostics: each.diagnostics.filter(isNew) });
+  }
+
   const isRendered = (path: string): boolean =>
     isTemplate(path) && charts.get(chartToRender(path, folders) ?? '')?.failure === null;
   const parents = [...charts.keys()].flatMap((at) => templates.get(join(at, 'Chart.yaml')) ?? []);

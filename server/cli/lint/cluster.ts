@@ -126,8 +126,10 @@ async function storedSubject(
   const names = await reader.namespaceNames();
   const { cluster } = reader.stored;
   if (names?.size === 0) throw failure(`${cluster} has no namespaces: check --root`);
-  if (namespace !== ALL && names?.has(namespace) === false)
+
+  if (namespace !== ALL && names?.has(namespace) === false) {
     throw failure(`${cluster} has no namespace ${namespace}`);
+  }
 
   // A file can be read whole without loading a server.
   if (namespace !== ALL || yes || connection.snapshot !== undefined) return { namespace };
@@ -139,11 +141,15 @@ async function storedSubject(
 
   // An assistant can neither be asked nor pass --yes.
   if (confinement) throw usageError(`${size}: name one namespace`);
-  if (confirm === undefined)
+
+  if (confirm === undefined) {
     throw usageError(`${size}, and there is no terminal to ask on: use -n or --yes`);
+  }
 
   notes.clearStatus();
-  if (!(await confirm(`Read all namespaces? They have ${thousands(count)} objects. [y/N] `)))
+  if (!(await confirm(`Read all namespaces? They have ${thousands(count)} objects. [y/N] `))) {
     throw failure('nothing was checked');
+  }
+
   return { namespace };
 }

@@ -20,9 +20,11 @@ export function uncheckedLines(
   lint = 'etcd-list lint --context .',
 ): string[] {
   const lines = [...unreadLines(notChecked), ...undecidedLines(undecided)];
-  for (const [reason, all] of groupBy(notCompared, (each) => each.reason))
+  for (const [reason, all] of groupBy(notCompared, (each) => each.reason)) {
     lines.push(
       `Not compared with ${name}: objects of ${counted(all.length, 'file')}, since ${whyNotCompared(lint)[reason]}`,
     );
+  }
+
   return lines.map(cellText);
 }

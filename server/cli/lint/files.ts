@@ -24,8 +24,10 @@ export async function* findFiles(
   paths: readonly string[],
 ): AsyncGenerator<FoundFile | UnreadableFileError> {
   const given: { path: string; isFolder: boolean }[] = [];
-  for (const path of paths)
+  for (const path of paths) {
     given.push({ path, isFolder: path !== STDIN && (await isFolder(path)) });
+  }
+
   const seen = new Set<string>();
   for (const { path, isFolder } of given) {
     for await (const found of isFolder ? manifestFiles(path) : [path]) {

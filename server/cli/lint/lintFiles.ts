@@ -211,8 +211,10 @@ async function lintFile(
 ): Promise<LintedFile> {
   const { project, kustomize, templates, helm, texts, cluster, changes } = state;
   const text = texts.get(path) ?? (await readManifest(path, context));
-  if (path === STDIN && text.trim() === '')
+  if (path === STDIN && text.trim() === '') {
     warn(context, 'standard input is empty: did the command before the pipe fail?');
+  }
+
   const rendered = templates.get(resolve(path));
   templates.delete(resolve(path));
   const analyze = (): DocumentAnalysis => analyzeAlone({ path, isNamed, text }, project);
@@ -237,8 +239,10 @@ async function lintFile(
   let builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths, project.index);
   if (unknown.length > 0) builds = [...unknown.map(({ top }) => dirname(top)), ...(builds ?? [])];
   const reported = await reportOn({ ...file, diagnostics, cover }, path, plan, context, state);
-  if (reported.selectors.some(({ reason }) => reason === 'overlay'))
+  if (reported.selectors.some(({ reason }) => reason === 'overlay')) {
     builds ??= project.index.overlays.topsOf(known.place.path).map((top) => dirname(top));
+  }
+
   return {
     ...reported,
     hidden:

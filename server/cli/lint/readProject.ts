@@ -41,8 +41,9 @@ export async function readProject(
   const index = new ObjectIndex();
   const analyses = new Map<string, DocumentAnalysis>();
   const onLink = (listed: string, by: string): void => {
-    if (setups.of(resolve(by)) !== 'excluded')
+    if (setups.of(resolve(by)) !== 'excluded') {
       note(context, `${by} is checked without ${listed}: symbolic links are not followed`);
+    }
   };
 
   for await (const file of findFilesAndBases(paths, index, onLink, context.confinement?.mayEnter)) {
@@ -50,8 +51,9 @@ export async function readProject(
     if (setups.isSkipped(resolve(file.path))) continue;
 
     // The search yields an error only for a folder, which a pattern such as `data/` may exclude.
-    if (file instanceof UnreadableFileError && setups.inFolder(resolve(file.path)) === 'excluded')
+    if (file instanceof UnreadableFileError && setups.inFolder(resolve(file.path)) === 'excluded') {
       continue;
+    }
 
     files.push(file);
 

@@ -118,10 +118,14 @@ export function hiddenLines(files: readonly LintedFile[], hasHelm: boolean): str
   const lines = commands.slice(0, MAX_COMMANDS).map((command) => `  ${command}`);
   const more = commands.length > MAX_COMMANDS ? ` (-o json lists all commands)` : '';
   if (lines.length > 0) lines.unshift(`To check what templates or overlays hide${more}:`);
-  if (!hasHelm && unchecked.some(({ hidden }) => hidden.chart))
+  if (!hasHelm && unchecked.some(({ hidden }) => hidden.chart)) {
     lines.push('Or add --helm, which marks the lines of the templates.');
-  if (unchecked.some(({ hidden }) => hidden.chart === 'rendered' && hidden.selectors > 0))
+  }
+
+  if (unchecked.some(({ hidden }) => hidden.chart === 'rendered' && hidden.selectors > 0)) {
     lines.push('To check what Helm did not render, add --values or --set.');
+  }
+
   return lines;
 }
 

@@ -29,10 +29,11 @@ const NARROW_IT = 'Name a namespace, or ask the user to run the command';
 export async function runBoundedList(input: ListInput, call: ToolCall): Promise<object> {
   const { resource, namespace, limit, resourceVersion } = input;
   const { source, connectionWords, byteBudget } = call.plan;
-  if (/^0+$/.test(resourceVersion ?? ''))
+  if (/^0+$/.test(resourceVersion ?? '')) {
     throw new ToolError(
       'with resourceVersion=0 an API server ignores the limit: leave it out, or use explain',
     );
+  }
 
   const list = [
     resource,
@@ -103,10 +104,11 @@ function describeBytes(
 
   // The size check samples without the selectors, and the matches may be much larger than the rest.
   const isFiltered = OFFERED_FILTERS.some(({ name }) => input[name]);
-  if (isFiltered || json === undefined || objects?.likely !== rows)
+  if (isFiltered || json === undefined || objects?.likely !== rows) {
     return {
       bytesAre: `${ONLY_METADATA} Whole objects can be much larger: the tool explain estimates their size where it can.`,
     };
+  }
 
   return {
     bytesAre: `${ONLY_METADATA} wholeBytes estimates this page with whole objects, as uncompressed JSON.`,

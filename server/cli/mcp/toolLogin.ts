@@ -68,8 +68,10 @@ export class ToolLogin implements LoginOutput {
     const lastLine = this.lines.at(-1);
 
     // The answer goes to the model's provider, so a link keeps no secret here.
-    if (lastLine !== undefined)
+    if (lastLine !== undefined) {
       parts.push(`The login last printed: ${truncate(maskLine(lastLine), MAX_QUOTE_LENGTH)}`);
+    }
+
     parts.push('Ask the user to log in from a terminal, for example with kubectl. Then try again.');
     return parts.join('\n');
   }

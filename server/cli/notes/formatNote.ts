@@ -58,8 +58,9 @@ function columnsNote(
   if (plan.output !== 'table' || object.object?.encoding === 'encrypted') return undefined;
 
   // A watch asks for whole objects in every format.
-  if (plan.connection.context && !plan.watch)
+  if (plan.connection.context && !plan.watch) {
     return "add -o kubectl to get kubectl's columns in a pipe; it also transfers less";
+  }
 
   const others = tableFor(target)
     .columnDefinitions.filter(({ priority }) => priority === 0)

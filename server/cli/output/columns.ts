@@ -43,8 +43,10 @@ export function columnsFor(choice: ColumnFlags, clock: Clock): TerminalColumn[] 
   const shared: TerminalColumn[] = [
     { header: 'REVISION', right: true, isExtra: true, cell: (item) => item.modRevision.toString() },
   ];
-  if (choice.lacksSize !== true)
+  if (choice.lacksSize !== true) {
     shared.push({ header: 'SIZE', right: true, isExtra: true, cell: (item) => digits(item.size) });
+  }
+
   if (choice.table?.showStorage) shared.push(...STORAGE_COLUMNS);
   const { search } = choice;
   if (search !== undefined) {
@@ -111,8 +113,9 @@ function resourceColumns(
   let cached: { readonly item: PrintedItem; readonly cells: readonly string[] } | undefined;
   const readCells = (item: PrintedItem): readonly string[] => {
     const { object } = item.object;
-    if (object && !showSecrets && hasMaskedColumns(object, item.key))
+    if (object && !showSecrets && hasMaskedColumns(object, item.key)) {
       return headers.map(() => MASK);
+    }
 
     if (cached?.item !== item) cached = { item, cells: object ? cells(object, clock.now()) : [] };
     return cached.cells;

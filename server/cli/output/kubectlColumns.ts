@@ -17,8 +17,10 @@ export function kubectlColumns(
   // The cells of an object are read together, once.
   let cached: { readonly item: PrintedItem; readonly cells: readonly string[] } | undefined;
   const cellsOf = (item: PrintedItem): readonly string[] => {
-    if (cached?.item !== item)
+    if (cached?.item !== item) {
       cached = { item, cells: readCells(table, item, showSecrets, clock.now()) };
+    }
+
     return cached.cells;
   };
 

@@ -54,8 +54,9 @@ export function plainConverter(choice: PlainOptions): ToPlain {
 
   return (item) => {
     const { object } = item.object;
-    if (object === undefined)
+    if (object === undefined) {
       return { value: plainValue(item, choice.showSecrets), order: 'given' };
+    }
 
     try {
       return plainObject(object, item, choice, noticeOnce);

@@ -31,8 +31,10 @@ export function planOutput(plan: CostPlan, { notes, env, style }: Context): Plan
 
   const note = planNote(plan);
   const advice = note?.offersCounters ? wrap('To measure it, add --server-counters.') : [];
-  if (drawing === undefined)
+  if (drawing === undefined) {
     return { lines: [...planTexts(plan).flatMap(wrap), ...advice], isDrawn: false };
+  }
+
   return {
     lines: [...wrap(planLead(plan)), ...drawing, ...wrap(note?.text), ...advice],
     isDrawn: true,

@@ -105,8 +105,9 @@ export class Reporter {
       this.isSingleKey = record.endKey === undefined;
       if (this.form === 'brief') this.keep(record);
       else if (this.form === 'text') this.pendingLines.push(this.line(record));
-      else if (!closedByReader(this.context.signal))
+      else if (!closedByReader(this.context.signal)) {
         printReceiptLine(requestLine(record), this.context);
+      }
 
       // As text, a failure before any data waits: if the list fails too, its error says it all.
       if (this.bytes > 0 || record.error === undefined) this.flush();

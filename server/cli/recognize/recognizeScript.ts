@@ -70,13 +70,17 @@ function undeclaredScript(text: string): ScriptKind | undefined {
   if (
     hasCurl &&
     gets.every(({ written }) => /\bget (?:secrets?|sa|serviceaccounts?)\b/.test(written))
-  )
+  ) {
     return undefined;
+  }
 
   // The reader of query files has no answer for a variable.
   if (gets.some(({ written }) => VARIABLE.test(written.replace(NOT_EXPANDED, '')))) return kind;
-  if (kind === 'markdown')
+
+  if (kind === 'markdown') {
     return gets.length > 1 && STARTS_WITH_PROSE.test(text) ? kind : undefined;
+  }
+
   return SHELL_LINE.test(text) && !hasSeveralQueries(text) ? kind : undefined;
 }
 

@@ -72,22 +72,27 @@ export async function routeExplain(
   const isScript = stream !== undefined && (output === 'json' || plan.cost.kind === 'given');
   const pasted = isScript && found.kind === 'log' ? recognizeText(decodeText(head), 1).kind : '';
   const isKept = pasted === 'request' || pasted === 'error';
-  if (isKept)
+  if (isKept) {
     note(context, `for all requests of this log, run ${commandLine(words, context.invocation)}`);
+  }
+
   if (found.kind === 'unknown' || words[0] === 'explain' || isKept) {
     // `--metrics -` needs the real standard input.
     if (subject.kind !== 'file') return { plan, context: given };
     return { plan: { ...plan, subject: { ...subject, file } }, context };
   }
 
-  if (found.kind === 'snapshot' && file === STDIN)
+  if (found.kind === 'snapshot' && file === STDIN) {
     throw usageError('standard input has a snapshot of etcd: give the name of its file');
+  }
 
   // `token decode` has neither flag. It gets the format through its plan, below.
   if (output === 'json' && found.kind !== 'token') words.push('--output=json');
   if (verbose && found.kind !== 'token' && found.kind !== 'manifest') words.push('--verbose');
-  if (text.length <= MAX_PASTE_LENGTH)
+  if (text.length <= MAX_PASTE_LENGTH) {
     await leadWith(leadingParagraphs(text, found), output, context);
+  }
+
   if (found.kind === 'token') for (const each of found.notes) note(context, lowerFirst(each));
   const { what } = READERS[found.kind];
   note(context, `the input has ${what}, so this runs: ${commandLine(words, context.invocation)}`);

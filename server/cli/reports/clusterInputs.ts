@@ -79,8 +79,10 @@ export class ClusterInputs {
 
   get sourceOrigin(): FactOrigin {
     const { context, snapshot } = this.plan.connection;
-    if (context !== undefined)
+    if (context !== undefined) {
       return this.origin('context', context.name === '.' ? '' : context.name);
+    }
+
     return snapshot === undefined ? { kind: 'etcd' } : this.origin('snapshot', snapshot);
   }
 
@@ -109,8 +111,9 @@ export class ClusterInputs {
     } catch (error) {
       signal.throwIfAborted();
       const problem = `${(this.options.nameFile ?? shownName)(file)} cannot be read`;
-      if (error instanceof ScrapeError)
+      if (error instanceof ScrapeError) {
         throw failure(`${problem}: ${error.message}`, { cause: error });
+      }
 
       throw usageError(`${problem}: ${whyUnreadable(error, Infinity)}`, { cause: error });
     }
@@ -145,10 +148,14 @@ export class ClusterInputs {
     await this.awaitMembers(members);
     const rangeStream = await checkRangeStream(source.etcd.reader, source.root, signal);
     const hasAnswered = members.versions().some(({ version }) => version !== '');
-    if (hasAnswered && rangeStream.answer === undefined)
+    if (hasAnswered && rangeStream.answer === undefined) {
       this.warnUnknown('support for RangeStream is', rangeStream.because);
-    if (!hasAnswered && rangeStream.answer !== undefined && this.options.readsObjects)
+    }
+
+    if (!hasAnswered && rangeStream.answer !== undefined && this.options.readsObjects) {
       this.warnUnknown('the versions of etcd and Kubernetes are', 'no member sent its status');
+    }
+
     const stored = hasAnswered ? await this.readStoredServer(source, members) : undefined;
     return [{ ...(stored ?? describeMembers(members.versions())), rangeStream, origin }];
   }
@@ -215,8 +222,9 @@ export async function checkRangeStream(
   const { probeRangeStream } = await import('#engine/etcd/probe');
   const probe = await probeRangeStream(etcd, rootBytes(root), { signal });
   signal.throwIfAborted();
-  if (probe.answer === 'supported')
+  if (probe.answer === 'supported') {
     return { answer: true, because: `${probe.endpoint} answered it` };
+  }
 
   const reason = cellText(probe.reason.replace(/\.$/, ''));
   return probe.answer === 'notSupported'

@@ -8,6 +8,7 @@ export function noteUsageCommand(
   findings: readonly { readonly reason?: string | undefined }[],
   context: Context,
 ): void {
-  if (findings.some(({ reason = '' }) => ADVISE_USAGE.includes(reason)))
+  if (findings.some(({ reason = '' }) => ADVISE_USAGE.includes(reason))) {
     note(context, `to see what fills this etcd: ${sameSourceCommand(['usage'], context)}`);
+  }
 }

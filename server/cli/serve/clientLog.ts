@@ -56,8 +56,10 @@ export class ClientLog {
     else for (const list of lists.values()) this.release(list);
     if (isOneList || plan.receipt === 'json') return;
 
-    if (groups.droppedLists > 0)
+    if (groups.droppedLists > 0) {
       note(context, `earlier lists left out: ${thousands(groups.droppedLists)}`);
+    }
+
     printGroups(all, context);
   }
 

@@ -11,8 +11,10 @@ export function noSourceText(invocation: Invocation): string {
   const { argv, typedArgv = argv } = invocation;
   const onContext = [...typedArgv, '--context', '.'];
   const lines = [`you named no cluster, and no etcd answers at ${DEFAULT_ENDPOINT}`];
-  if (runsOnContext(tryPlan(onContext)) && runsOnContext(tryPlan([...argv, '--context=.'])))
+  if (runsOnContext(tryPlan(onContext)) && runsOnContext(tryPlan([...argv, '--context=.']))) {
     lines.push("To use kubectl's current context:", `  ${commandLine(onContext, invocation)}`);
+  }
+
   const onBackup = tryPlan([...argv, '--snapshot', 'FILE']);
   const needsLive = onBackup === undefined || (onBackup.command === 'get' && onBackup.watch);
   const backup = needsLive ? '' : ' For a backup, add --snapshot FILE.';

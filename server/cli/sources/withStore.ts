@@ -88,7 +88,10 @@ function filledText(status: CacheStatus, ms: number, cannot: Source['cannot']): 
   const { objects, bytes, revision, supportsProgress } = status;
   const what = `it holds ${counted(objects, 'object')} (${bytesText(bytes)}) as of revision ${revision}, after ${duration(ms)}`;
   if (supportsProgress) return what;
-  if (cannot.watchCache !== undefined)
+
+  if (cannot.watchCache !== undefined) {
     return `${what}; lists without a resource version bypass it, because ${cannot.watchCache}`;
+  }
+
   return `${what}; lists without a resource version go to etcd, because the etcd version is unknown, or does not report watch progress reliably`;
 }

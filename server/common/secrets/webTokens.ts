@@ -19,8 +19,9 @@ const CONTINUE_VERSION = /"v"\s*:\s*"meta\.k8s\.io/i;
 
 /** Whether a text is a JSON Web Token. Does not parse the JSON, so that a token that was cut off counts too. */
 function isWebToken(candidate: string): boolean {
-  if (ENCODED_STARTS.some((start) => candidate.startsWith(start)))
+  if (ENCODED_STARTS.some((start) => candidate.startsWith(start))) {
     return isWebToken(decode(candidate));
+  }
 
   const json = decode(candidate.split('.', 1)[0] ?? '');
   return OBJECT_START.test(json) && MEMBER.test(json) && !CONTINUE_VERSION.test(json);

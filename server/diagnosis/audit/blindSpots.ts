@@ -38,8 +38,10 @@ export function findBlindSpots(
   missed: readonly string[],
 ): BlindSpot[] {
   const rows = [...tally.table.rows.values()];
-  if (rows.length === 0 && tally.hasWindow)
+  if (rows.length === 0 && tally.hasWindow) {
     return [{ sentence: 'This time range has no requests.' }];
+  }
+
   if (rows.length === 0) return [{ sentence: NO_REQUESTS }];
 
   const hasReads = rows.some(({ shape }) => isRead(shape)) || tally.table.dropped.reads.total() > 0;
@@ -129,8 +131,10 @@ export function findMissingInput({ files, skipped }: LogReport): BlindSpot[] {
     );
   }
 
-  if (count(['bad-count']) > 0)
+  if (count(['bad-count']) > 0) {
     sentences.push('Some counts could not be read, so the commonest requests may be missing.');
+  }
+
   if (cut !== undefined) sentences.push(`${describeCut(cut)}${more} ${adviseCounting(cut)}`);
   if (lostFiles > 0) {
     sentences.push(

@@ -54,8 +54,10 @@ export function describeDiagnosis(
   const episodeOf = (entry: RecurringEntry, rank: number): AuditEpisode => {
     const own = entry.causes.flatMap((cause) => ofCauses[causes.indexOf(cause)] ?? []);
     const requests = own.flatMap(({ trace }) => trace?.requests ?? []);
-    if (entry.demand && (own.length === 0 || entry.kind === 'incident'))
+    if (entry.demand && (own.length === 0 || entry.kind === 'incident')) {
       requests.push(...traceDemand(entry.demand, context));
+    }
+
     const filter = filterOfEntry(entry, own[0]?.contrast, context);
     const indexes = own.map((finding) => findings.indexOf(finding));
     return { ...describeEntry(entry, context), rank, findings: indexes, requests, filter };

@@ -159,8 +159,9 @@ const names: FitsSubject = (subject, { user }) =>
 /** Whether a subject has the sender by name, by group or by `*`. */
 const includes: FitsSubject = (subject, request) => {
   const { user, groups } = request;
-  if (textAt(subject, 'serviceAccount', 'name') === '*')
+  if (textAt(subject, 'serviceAccount', 'name') === '*') {
     return user.startsWith(accountPrefix(subject));
+  }
 
   const group = textAt(subject, 'group', 'name');
   const isEverybody = group === '*' || textAt(subject, 'user', 'name') === '*';

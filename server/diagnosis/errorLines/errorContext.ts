@@ -130,8 +130,9 @@ export function subjectText(
     return user === undefined ? [] : { user, what: `${verb ?? ''} ${targetText(target)}` };
   });
   const user = denials[0]?.user;
-  if (user !== undefined)
+  if (user !== undefined) {
     return `${user} cannot ${someNames(denials.map((each) => (each.user === user ? each.what : '')))}`;
+  }
 
   const timeFields = id === 'kine-slow-sql' ? 'duration' : 'delay|took|exceeded-duration';
   const times = lines.map((line) => {
@@ -170,8 +171,10 @@ export function adviseField(field: string, all: readonly string[]): string | und
   // A kind alone does not say which of the two API groups of Events was asked.
   const ofEvents = eventFieldAdvice(field);
   if (ofEvents !== undefined && resource?.kind === 'Event') return ofEvents;
-  if (ofEvents !== undefined && resource === undefined)
+
+  if (ofEvents !== undefined && resource === undefined) {
     return `${ofEvents} Only Events have this field.`;
+  }
 
   const others = resource === undefined ? otherResourcesText(field) : '';
   if (others !== '') return `${reasonById('unsupported-field')?.advice ?? ''} ${others}`;
@@ -207,8 +210,9 @@ export function adviseRequest(id: string, line: string): string | undefined {
   if (id !== 'invalid-list-options') return undefined;
 
   const option = REFUSED_OPTION.exec(line)?.slice(1).find(Boolean);
-  if (option)
+  if (option) {
     return `Correct the request's ${option}; "etcd-list explain" checks a command or a URL.`;
+  }
 
   const [, labels, fields = /invalid selector: '(.*?)'; /.exec(line)?.[1]] =
     QUOTED_SELECTORS.exec(line) ?? [];

@@ -201,8 +201,9 @@ export function explainLoggedError(whole: string): ExplainedError | undefined {
   const found = line.includes(' ')
     ? (reasonOfLine(line) ?? reasonOfSlowStep(line) ?? reasonOfUnknownCause(line))
     : undefined;
-  if (found === undefined)
+  if (found === undefined) {
     return reasonsOfChecks(line).map((each) => describeError(each, [line]))[0];
+  }
 
   const quotesServer = reasonOfAnswer({ code: 0, message: line, uri: '' }) !== undefined;
   const startsWithError = found.reason.line?.exec(line)?.index === 0;

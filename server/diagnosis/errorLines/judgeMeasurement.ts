@@ -131,8 +131,9 @@ export const limitOf = ({ by, verb, uri, ms = 0, isInStorage }: Measurement): nu
 /** What the `timeout=` in a URI means for a failed request, if it is below the server's limit. */
 export function judgeOwnTimeout(uri: string, tookMs = Infinity): Verdict | undefined {
   const limitMs = askedTimeoutMs(uri);
-  if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS || tookMs < EARLIEST_END * limitMs)
+  if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS || tookMs < EARLIEST_END * limitMs) {
     return undefined;
+  }
 
   return [
     `The request sets its own timeout of ${duration(limitMs)}.`,
@@ -143,8 +144,10 @@ export function judgeOwnTimeout(uri: string, tookMs = Infinity): Verdict | undef
 /** The reason whose meaning fits a status without its message. */
 function reasonOfStatus({ code = 0, verb, objectRef, uri, ms = 0 }: Measurement): string {
   // The server waits 3 s for a resourceVersion that it does not have yet.
-  if (code === 504 && ms >= 3000 && ms < 3500 && /[?&]resourceVersion=[1-9]/.test(uri))
+  if (code === 504 && ms >= 3000 && ms < 3500 && /[?&]resourceVersion=[1-9]/.test(uri)) {
     return 'cache-behind';
+  }
+
   if (code === 429) return objectRef?.subresource === 'eviction' ? '' : usualCause(code);
   if (code === 410) return uri.includes('continue=') ? 'list-expired' : 'revision-too-old';
   if (code === 403) return ['list', 'get', 'watch'].includes(verb) ? usualCause(code) : '';
@@ -207,10 +210,15 @@ function adviseSender(one: Measurement): string | undefined {
   const name = one.phase?.name ?? 'other';
   const isOwn = isOwnRequest(one);
   if (verb === 'keys' && name === 'values') return SEE_USAGE;
-  if (name === 'etcdList' && (isOwn || isInStorage))
+
+  if (name === 'etcdList' && (isOwn || isInStorage)) {
     return `${isOwn ? SEE_USAGE : FIND_CLIENT} If small reads are slow too, check etcd.`;
-  if (name === 'etcdList' && verb === 'deletecollection')
+  }
+
+  if (name === 'etcdList' && verb === 'deletecollection') {
     return 'A delete of a collection lists its objects first. Delete fewer at once, or less often. If small reads are slow too, check etcd.';
+  }
+
   if (isOwn) return OUTSIDE_SERVER.includes(name) ? undefined : CHECK_SERVER;
   if (verb === 'list') return name === 'etcd' || name === 'storage' ? READ_LESS : undefined;
   return name === 'send' ? "Check the API server's CPU, and the network to the client." : undefined;
@@ -252,16 +260,19 @@ function judgeTime(one: Measurement): Verdict {
   const isTrace = one.slowLog === 'trace';
   const isSlow = ms >= SLOW_MS;
   if (by === 'client') {
-    if (one.isUnanswered)
+    if (one.isUnanswered) {
       return [
         'The line has no status, so probably no answer came.',
         "Read the client's error after it.",
       ];
-    if (objectRef === undefined && isSlow)
+    }
+
+    if (objectRef === undefined && isSlow) {
       return [
         'That is discovery, which reads nothing from etcd.',
         'Check the credential plugin of the kubeconfig, DNS and the network, then "kubectl get apiservices".',
       ];
+    }
 
     return [
       'That is the time until the answer began, with the network and any credential plugin, but without the download.',
@@ -269,24 +280,32 @@ function judgeTime(one: Measurement): Verdict {
     ];
   }
 
-  if (one.until === 'firstObjects')
+  if (one.until === 'firstObjects') {
     return [
       'The trace ends when the current objects are sent, and the watch goes on. There are many objects, or the server, the network or the client is slow.',
       forClient(one, `${adviseInformer(one)} Check the CPU of the client and of the API server.`),
     ];
-  if (one.until === 'open' && !isTrace)
+  }
+
+  if (one.until === 'open' && !isTrace) {
     return [
       'Status 0 is no error: the server logged this watch as it opened, so the line does not show how long it lasted.',
       '',
     ];
-  if (isStream(one))
+  }
+
+  if (isStream(one)) {
     return [
       `${verb === 'watch' ? 'A watch' : 'Such a stream'} stays open by design, so its time is no latency.`,
       '',
     ];
+  }
+
   if (!isSlow) return NO_VERDICT;
-  if (isTrace && !one.phase && !/\bEND\b/.test(one.text))
+
+  if (isTrace && !one.phase && !/\bEND\b/.test(one.text)) {
     return ['The trace is cut off, so steps are missing.', 'Add its next lines, up to "END".'];
+  }
 
   const advice = isTrace ? CHECK_SERVER : FIND_TRACE;
   return judgePhase(one) ?? ['The text shows no step that took most of that time.', advice];
@@ -294,24 +313,32 @@ function judgeTime(one: Measurement): Verdict {
 
 function judgeBySize(one: Measurement): Verdict {
   const { verb, ms = 0, bytes } = one;
-  if (verb === 'compact')
+  if (verb === 'compact') {
     return [
       'Compaction is routine, and lasts longer with more writes or a slower disk. It pauses between batches, so requests wait for only a part of that time.',
       SEE_USAGE,
     ];
-  if (verb === 'write' && one.isApplyTime)
+  }
+
+  if (verb === 'write' && one.isApplyTime) {
     return [
       'This member was slow to apply the write. The time starts after the members agreed on it.',
       "Check this member's disk and CPU, and its log for large reads or a defragmentation at that time.",
     ];
-  if (one.keysInRange !== undefined && (bytes ?? 0) < MIN_BYTES_PER_MS * ms)
+  }
+
+  if (one.keysInRange !== undefined && (bytes ?? 0) < MIN_BYTES_PER_MS * ms) {
     return [
       'The size of the page does not explain the time. etcd also counts the whole range for each page, or it waited.',
       `${CHECK_ETCD} ${SEE_USAGE}`,
     ];
+  }
+
   if (verb === 'write') return ['A write waits for the disks of most members of etcd.', CHECK_ETCD];
-  if (bytes === undefined && verb !== 'count' && verb !== 'get')
+
+  if (bytes === undefined && verb !== 'count' && verb !== 'get') {
     return ['The text shows neither the size of an answer nor where the time went.', CHECK_ETCD];
+  }
 
   if (!isLarge(one)) {
     const index = verb === 'get' ? '' : ', or it walked very many keys';
@@ -323,8 +350,9 @@ function judgeBySize(one: Measurement): Verdict {
 
   // No audit log has the sender of a range without values.
   const find = verb === 'keys' ? SEE_USAGE : FIND_CLIENT;
-  if ((bytes ?? 0) < MIN_BYTES_PER_MS * ms)
+  if ((bytes ?? 0) < MIN_BYTES_PER_MS * ms) {
     return ['The range is large, but etcd was also slow for that size.', `${CHECK_ETCD} ${find}`];
+  }
 
   return [
     'The size can explain that time. Such a range takes memory in etcd and in its client, and can delay other requests.',
@@ -336,18 +364,29 @@ function judgeBySize(one: Measurement): Verdict {
 export function originText(one: Measurement): string {
   const { by, verb, objectRef, text } = one;
   if (one.isOwn && by === 'informer') return 'This informer is the watch cache of an API server.';
-  if (one.isCacheFill)
+
+  if (one.isCacheFill) {
     return 'The watch cache logs its own failure for this key, so no client asked.';
+  }
+
   if (one.isOwn) return 'It has no audit ID, so the API server asked for itself.';
-  if (isOwnRequest(one))
+
+  if (isOwnRequest(one)) {
     return one.user === ''
       ? 'By its user agent, the API server probably asked for itself.'
       : 'By its user, the API server asked for itself.';
+  }
+
   if (by !== 'etcd' || objectRef === undefined) return '';
-  if (verb === 'count')
+
+  if (verb === 'count') {
     return 'The API server counts each resource about once a minute, for no client.';
-  if (verb === 'keys')
+  }
+
+  if (verb === 'keys') {
     return 'The API server reads only keys for its size estimates, and so do tools that reach etcd directly.';
+  }
+
   if (verb !== 'list') return '';
 
   const page = /\blimit:10000\b/.test(text) ? ', which reads pages of 10,000 keys' : '';

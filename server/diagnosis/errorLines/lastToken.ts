@@ -25,8 +25,9 @@ export function findLastToken(text: string): LastToken | undefined {
 
   const lastCut = cut.at(-1);
   if (lastCut && whole.length > 0) notes.push(describeCutToken(lastCut, cut.length, text));
-  else if (cut.length > 1)
+  else if (cut.length > 1) {
     notes.push(`The text has ${counted(cut.length, 'token')}, all cut off. This is the last.`);
+  }
 
   return { token, notes };
 }
@@ -47,8 +48,9 @@ function describeRevisions(revisions: readonly (bigint | undefined)[]): string {
 
   // A negative revision means the latest one, which is another for each page.
   const [first = 0n] = known;
-  if (known.length === 1 && first > 0n)
+  if (known.length === 1 && first > 0n) {
     return `, all of revision ${first}, so their pages are one snapshot`;
+  }
 
   const names = known.map((each) => (each > 0n ? String(each) : 'latest'));
   return `, of ${names.length === 1 ? 'revision' : 'revisions'} ${firstOf(names)}`;

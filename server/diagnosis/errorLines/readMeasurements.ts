@@ -353,10 +353,13 @@ function fromTrace(lines: readonly string[]): Measurement | undefined {
     phase: findPhase([...steps, whole], ms),
     objects: numberIn(/(?:done"|items"|streamed"|,) ?count:(\d{1,15})/, text),
   };
-  if (/FIFO Pop/.test(name))
+  if (/FIFO Pop/.test(name)) {
     return { ...base, by: 'handlers', objects: numberIn(/\bDepth:(\d{1,15})/, header.text) };
-  if (name.startsWith('Reflector ') || text.includes('---"Objects listed"'))
+  }
+
+  if (name.startsWith('Reflector ') || text.includes('---"Objects listed"')) {
     return { ...base, by: 'informer', hasFailed: /listed" error:(?!<nil>)/.test(text) };
+  }
 
   const isInStorage = isStorageTrace(name);
   const objects = base.uri === '' ? objectsInFields(header.text, base.verb) : {};

@@ -22,10 +22,15 @@ export function summarizeWithTimes(
   { stepMs, lines, text }: { stepMs: number | undefined; lines: readonly string[]; text: string },
 ): string | undefined {
   if (id === 'cache-stalled') return summarizeStall(lines);
-  if (id === 'list-expired' && stepMs !== undefined)
+
+  if (id === 'list-expired' && stepMs !== undefined) {
     return `the list took ${listTime(stepMs)}, and its revision was compacted meanwhile`;
-  if (id === 'response-cut' && ENDED_AT_LIMIT.test(text))
+  }
+
+  if (id === 'response-cut' && ENDED_AT_LIMIT.test(text)) {
     return `a list${name && ` of ${name} objects`} ran into the server's 60 s limit while it was being sent`;
+  }
+
   return id === 'server-timeout' ? summarizeTimeoutFlag(text) : undefined;
 }
 

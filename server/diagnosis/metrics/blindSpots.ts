@@ -160,10 +160,13 @@ function missingCounters(
 }
 
 function shortTime(period: ScrapePeriod | undefined, hasJustStarted: boolean): string[] {
-  if (period === undefined)
+  if (period === undefined) {
     return ['The scrape does not show how much time it covers, so totals are judged, not rates.'];
-  if (hasJustStarted)
+  }
+
+  if (hasJustStarted) {
     return ['The server has just started, when slow and rejected requests are normal.'];
+  }
 
   // Whole seconds, as they are shown: the timer of a watch of 30 s may end a moment early.
   return 1000 * Math.round(period.seconds) < MIN_INPUT_MS

@@ -123,8 +123,9 @@ export function explainAnswers(
       // With several names, it is unknown which of them hit which request.
       const isOneName = largest.count >= NEARLY_ALL * sum(same.map(({ count }) => count));
       for (const each of answers) {
-        if (reason.fault !== 'client' || each.requests.resource === '' || isRepeated(each))
+        if (reason.fault !== 'client' || each.requests.resource === '' || isRepeated(each)) {
           explained.set(each.row, isOneName ? largest.stated : stated(reason));
+        }
       }
     }
   }

@@ -34,8 +34,9 @@ export function describeDemand(traffic: Traffic, group: ServerGroup): DescribedD
   if (isWatchStart) return watchesAtEtcd(load, group.facts) ?? initialEvents(row);
 
   const { etcd, scan, sending } = listWork(load);
-  if (load.etcd && etcd > 0 && (scan === 0 || etcd >= Math.max(scan, sending)))
+  if (load.etcd && etcd > 0 && (scan === 0 || etcd >= Math.max(scan, sending))) {
     return describeWaste(load, group) ?? etcdLoad(load.etcd.clients, load, group);
+  }
 
   // `fellBack: 0` keeps the verdict `fallbacks` from hiding `filtered`.
   const isFiltered =
@@ -169,8 +170,9 @@ const keysText = ({ fetched = 0, isFetchedEstimated }: ResourceCosts): string =>
 /** The next step for a client whose lists bypass the watch cache. */
 function bypassStep({ resource, hasNamespace }: EtcdLists): string {
   const isEvents = /^events(?:\.|$)/.test(resource);
-  if (!isEvents)
+  if (!isEvents) {
     return 'Use an informer, or list with resourceVersion=0 if slightly stale data will do.';
+  }
 
   // Events have no watch cache, so resourceVersion=0 would not help.
   return hasNamespace

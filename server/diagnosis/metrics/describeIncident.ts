@@ -25,8 +25,11 @@ export type IncidentCause = Exclude<Cause, { kind: 'client' }>;
 
 export function describeIncident(cause: IncidentCause, context: Context): DescribedFinding {
   if (cause.kind === 'victim') return describeErrors(cause.symptom, context);
-  if (cause.kind === 'stated' && cause.symptom?.kind === 'refused')
+
+  if (cause.kind === 'stated' && cause.symptom?.kind === 'refused') {
     return describeErrors(cause.symptom, context);
+  }
+
   if (cause.kind === 'stated') return describeStated(cause.stated, cause.symptom, context);
   if (cause.kind !== 'restart') return describeServer(cause, context);
 
@@ -38,8 +41,9 @@ function describeServer(cause: ServerCause, context: Context): DescribedFinding 
   const { wording, when, times, servers } = context;
   const slow = reasonById('admission-webhook-slow');
   const [slowest] = context.webhooks.keys();
-  if (cause.kind === 'webhook' && cause.clue === 'measured' && slow && slowest)
+  if (cause.kind === 'webhook' && cause.clue === 'measured' && slow && slowest) {
     return describeStated(stated(slow, slowest), cause.symptom, context);
+  }
 
   const symptom = withCountedMean(cause.symptom);
   const card = describeServerCause({ ...cause, symptom }, wording);
@@ -48,8 +52,10 @@ function describeServer(cause: ServerCause, context: Context): DescribedFinding 
   // Drop the first line: it counts slow requests, and a scrape has only their mean time.
   const evidence = card.evidence.slice(1);
   const etcdMs = meanEtcdMs(servers);
-  if (etcdMs !== undefined && cause.kind !== 'webhook')
+  if (etcdMs !== undefined && cause.kind !== 'webhook') {
     evidence.unshift(`A request to etcd takes ${duration(etcdMs)} on average.`);
+  }
+
   return {
     ...card,
     kind: cause.kind,

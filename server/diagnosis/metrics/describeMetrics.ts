@@ -86,14 +86,16 @@ function chooseTables(
   const figure = firstFigure(report);
   const lists = resourceTable(report, top);
   const counters = [...members, ...(isVerbose ? counterTables(report) : [])];
-  if (figure === undefined || (top !== undefined && !isVerbose && !report.excerpt))
+  if (figure === undefined || (top !== undefined && !isVerbose && !report.excerpt)) {
     return [lists, ...counters];
+  }
 
   const first = verdict.findings.slice(0, MAX_SHOWN_FINDINGS);
   const length = first.length > 0 ? FIRST_REQUEST_ROWS : RANKED_REQUEST_ROWS;
   const requests = requestTable(rows, figure, first, top ?? length);
-  if (report.excerpt)
+  if (report.excerpt) {
     return [report.excerpt === 'rate' ? { ...requests, title: 'Requests a second' } : requests];
+  }
 
   const isAboutLists = first.some((finding) => chooseFigure(rows, [finding]) === undefined);
   return isVerbose || isAboutLists ? [requests, lists, ...counters] : [requests, ...members];

@@ -117,12 +117,18 @@ export function sampleText(sample: RequestSample | undefined): string {
 
 /** Says why the report may not name the client, and what would name it. */
 export function sampleLimits(sample: RequestSample | undefined): string {
-  if (sample === undefined)
+  if (sample === undefined) {
     return 'Counters do not name the client. An audit log does, and a report on a context often can.';
-  if (sample.samples > 0)
+  }
+
+  if (sample.samples > 0) {
     return 'Samples miss rare and quick requests; an audit log names every client.';
-  if (sample.failure === 'forbidden')
+  }
+
+  if (sample.failure === 'forbidden') {
     return `To name the client, this account needs ${ruleText(DUMP_PATH)}.`;
+  }
+
   return `${WHY_NO_SAMPLES[sample.failure ?? 'noAnswer']}, so no client is named; an audit log names them.`;
 }
 

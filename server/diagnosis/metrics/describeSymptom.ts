@@ -61,8 +61,9 @@ export function describeSymptom(
   const usual = calmMs === undefined || hasLists(symptom) ? '' : `, usually ${duration(calmMs)}`;
   const effect = `on average, ${symptomText(symptom, context.wording)}`;
   const meanText = (ms: number): string => `${duration(ms)} on average${usual}`;
-  if (!isFrequent(above, timed))
+  if (!isFrequent(above, timed)) {
     return { effect, figures: [`affected ${name(kindsText)} took ${meanText(meanMs)}`] };
+  }
 
   const share = `${thousands(above)} of ${thousands(timed)}`;
   const mean = meanText(sum(requests.map(({ ms }) => ms)) / timed);

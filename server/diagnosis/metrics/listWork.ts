@@ -27,8 +27,9 @@ export function watchStartWork(
   // An informer renews its watch with a resourceVersion. It reads nothing, and gets what it missed.
   const areShort = secondsPerWatch < SHORT_WATCH_SECONDS;
   const reads = watchReads(load, facts);
-  if (reads !== undefined && (reads.isCertain || areShort))
+  if (reads !== undefined && (reads.isCertain || areShort)) {
     return { objects: reads.keys, ms: reads.keys * (MS_PER.key + MS_PER.event) };
+  }
 
   const sending = areShort ? initialBytes * MS_PER.byte : 0;
   return { objects: initialEvents, ms: Math.max(initialEvents * MS_PER.event, sending) };

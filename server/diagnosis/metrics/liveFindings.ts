@@ -229,8 +229,10 @@ export function checkReadiness(health: ServerHealth | undefined): HealthCheck[] 
   if (health === undefined) return [];
 
   const { readiness, outage } = health;
-  if (outage !== undefined && outage.ms === undefined)
+  if (outage !== undefined && outage.ms === undefined) {
     return [{ status: 'trouble', text: 'API server does not answer' }];
+  }
+
   if (readiness.answers === 0) return [{ status: 'unknown', text: 'readiness unknown' }];
 
   const notReady = readiness.isReady === true ? 'was not ready' : 'not ready';

@@ -94,8 +94,9 @@ const slowest = (histogram: Histogram | undefined) =>
 function judgeStalls(member: ScrapedMember): Found[] {
   const { above = [], count = 0 } = member.delays.fsync ?? {};
   const worst = slowest(member.delays.fsync);
-  if (worst === undefined || worst.ms < ELECTION_MS || judgeDelay(member, 'fsync').length > 0)
+  if (worst === undefined || worst.ms < ELECTION_MS || judgeDelay(member, 'fsync').length > 0) {
     return [];
+  }
 
   const figures = [...new Set([above.find(({ ms }) => ms >= HEARTBEAT_MS) ?? worst, worst])].map(
     ({ ms, share }) =>

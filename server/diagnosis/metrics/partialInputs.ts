@@ -35,15 +35,21 @@ export function withMembers(
     ({ isBetween, seconds = Infinity }) => !isBetween && 1000 * seconds < WARM_UP_MS,
   );
   const blindSpots = [...skipped];
-  if (missing.length > 0)
+  if (missing.length > 0) {
     blindSpots.push(`An all-clear needs what these metrics lack: ${missing.join(', ')}.`);
-  if (members.some(({ delays }) => delays.peer === undefined))
+  }
+
+  if (members.some(({ delays }) => delays.peer === undefined)) {
     blindSpots.push('They show no round trip to a peer, so the network is not judged.');
+  }
+
   if (isYoung) blindSpots.push('A member has just started, and has lost the figures from before.');
-  if (members.some(({ isBetween }) => !isBetween))
+  if (members.some(({ isBetween }) => !isBetween)) {
     blindSpots.push(
       'Figures since the start can hide a recent change; compare two scrapes to see it.',
     );
+  }
+
   blindSpots.push(
     'etcd\'s metrics name no client. "etcd-list usage --metrics" reads the size of its database from them.',
   );

@@ -55,8 +55,9 @@ export function metricsReport(
   options: MetricsReportOptions,
 ): MetricsReport {
   const { health, sample } = options;
-  if (health === undefined || (health.whyIncomplete === undefined && newer.length > 0))
+  if (health === undefined || (health.whyIncomplete === undefined && newer.length > 0)) {
     return reportOnInput(newer, older, options);
+  }
 
   // The first scrapes still give figures, but these are not about the time that was watched.
   const figures = reportOnCounters(newer, [], { ...options, sample: undefined });
@@ -70,8 +71,9 @@ function reportOnInput(
   options: MetricsReportOptions,
 ): MetricsReport {
   const guess = newer.find((scrape) => scrape.guess)?.guess;
-  if ([...newer, ...older].some((scrape) => scrape.guess) && newer.length + older.length > 1)
+  if ([...newer, ...older].some((scrape) => scrape.guess) && newer.length + older.length > 1) {
     throw new ScrapeError('the result of a query cannot be joined with others: give it alone');
+  }
 
   const report = reportOnCounters(newer, older, options);
   const roles = presentRoles(report.servers);

@@ -96,8 +96,9 @@ const ETCD_MEANINGS: Readonly<Record<EtcdListVerdict, (of: EtcdLists) => string>
 /** Says which count the scrape lacks for a verdict on lists from etcd. */
 function noVerdictText({ requests, lists, fetched, returned }: EtcdLists): string {
   const hasOnlyRequests = requests !== undefined && lists === undefined && fetched === undefined;
-  if (hasOnlyRequests)
+  if (hasOnlyRequests) {
     return 'No verdict: the scrape counts etcd requests for this resource, but no lists.';
+  }
 
   const missing =
     fetched === undefined || returned === undefined ? 'fetched or returned' : 'tested';
@@ -106,8 +107,10 @@ function noVerdictText({ requests, lists, fetched, returned }: EtcdLists): strin
 
 function lostText({ fetched, evaluated, returned }: EtcdLists): string {
   const looked = evaluated === undefined ? '' : `, ${figureText(evaluated)} tested`;
-  if (returned === 0)
+  if (returned === 0) {
     return `${figureText(fetched)} objects were fetched${looked}, and none returned`;
+  }
+
   return `${ratioText(ratio(fetched, returned))} objects fetched for each one returned (${figureText(fetched)} fetched${looked}, ${figureText(returned)} returned)`;
 }
 

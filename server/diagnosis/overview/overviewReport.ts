@@ -102,8 +102,10 @@ function serverOverview(reading: ServerReading): Overview {
   const usage = usageAnswer(reading, scrapes.health, versions);
   if (versions.length > 0) about.push(`Kubernetes ${versions.join(', ')}`);
   if (metrics.servers.length > 0) about.push(counted(metrics.servers.length, 'API server'));
-  if (metrics.period && metrics.span === 'between')
+  if (metrics.period && metrics.span === 'between') {
     about.push(`watched for ${periodText(metrics.period)}`);
+  }
+
   return join(loadAnswer(metrics, sample && { sample, progress: 1 }), usage);
 }
 

@@ -46,8 +46,9 @@ export function checkHealth(
   const isSlowOrFailing = symptoms.some(({ kind }) => kind === 'slow' || kind === 'failing');
   if (causes.some(isOutage)) checks.push({ status: 'trouble', text: 'silent for a while' });
   else if (!isSlowOrFailing) checks.push(...checkTails(traffic));
-  if (!rows.some(({ status }) => status > 0))
+  if (!rows.some(({ status }) => status > 0)) {
     return [...checks, { status: 'unknown', text: 'failures unknown' }];
+  }
 
   const total = countOf(rows);
   const reportedErrors = rowsOf(symptoms.filter(({ kind }) => kind !== 'slow'));
@@ -58,11 +59,12 @@ export function checkHealth(
     const probes = countOf(probeRows.filter(isError));
     const ofProbes =
       probes > 0 ? `, including ${counted(Math.ceil(probes / scale), 'health check')}` : '';
-    if (count > AFFECTED.share * total || reportedErrors.some(isError))
+    if (count > AFFECTED.share * total || reportedErrors.some(isError)) {
       return {
         status: 'trouble',
         text: `${unscaledText(count, scale)} ${verb} (${share})${ofProbes}`,
       };
+    }
 
     const text = `${count === 0 ? 'none' : share} ${verb}`;
     return mayLackFailures

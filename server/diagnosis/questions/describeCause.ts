@@ -72,8 +72,9 @@ function requestsText({ affected }: Symptom, wording: Wording): string {
 export function symptomText(symptom: Symptom, wording: Wording): string {
   const { kind, count } = symptom;
   const requests = requestsText(symptom, wording);
-  if (kind !== 'slow')
+  if (kind !== 'slow') {
     return `${thousands(count)} ${requests} ${ERROR_VERBS[kind]}${quoteText(symptom, wording)}`;
+  }
 
   const meanMs = wording.meanMs(symptom);
   if (hasLists(symptom)) return `${requests} take ${duration(meanMs)}`;
@@ -208,14 +209,16 @@ export function describeStatedCause(cause: StatedCause, wording: Wording): Descr
   const subject = isUnknownClient ? `For at least one client, ${title}` : upperFirst(title);
   const logged = `${counted(lines, 'line')} of the log ${lines === 1 ? 'says' : 'say'} so`;
   let symptomClause = symptom ? symptomText(symptom, { ...wording, mayQuote: false }) : logged;
-  if (symptom && isBarelySlow(symptom))
+  if (symptom && isBarelySlow(symptom)) {
     symptomClause = `${counted(symptom.count, 'request')} are affected`;
+  }
 
   const evidence = [meaning];
   if (symptom?.kind === 'slow') evidence.push(...countEvidence(symptom, wording.comparedCount));
   if (symptom !== undefined && lines > 0) evidence.push(`${logged}.`);
-  for (const other of new Set(effects.map((each) => titleOf(each, wording))))
+  for (const other of new Set(effects.map((each) => titleOf(each, wording)))) {
     evidence.push(`The input also says that ${other}.`);
+  }
 
   const figures = symptom === undefined ? [] : symptomFigures(symptom, wording);
   if (slowness[0] && symptom?.kind !== 'slow') figures.push(slownessFigure(slowness[0], wording));
@@ -243,10 +246,13 @@ const ADVICE = {
 } as const;
 
 function clueText({ kind, clue }: Location): string {
-  if (clue === 'measured')
+  if (clue === 'measured') {
     return `The server measured most of that time in ${kind === 'etcd' ? kind : 'admission webhooks'}.`;
-  if (kind === 'webhook')
+  }
+
+  if (kind === 'webhook') {
     return 'Most other requests were fast meanwhile, which points to an admission webhook.';
+  }
 
   if (clue === 'compared') {
     return kind === 'etcd'
@@ -278,8 +284,9 @@ function placeTexts({ kind, clue, symptom }: ServerCause): [title: string, claus
 
 export function describeServerCause(cause: ServerCause, wording: Wording): DescribedCause {
   const { kind, clue, symptom, isolated } = cause;
-  if (isolated !== undefined && clue !== 'compared')
+  if (isolated !== undefined && clue !== 'compared') {
     return describeIsolated(cause, isolated, wording);
+  }
 
   const [title, clause] = placeTexts(cause);
   const advice = isolated ? isolatedAdvice(isolated) : ADVICE[kind];

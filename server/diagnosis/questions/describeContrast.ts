@@ -76,12 +76,16 @@ export function contrastText(found: Contrast, name: TraitNamer, isSlowOnly: bool
   const { traits, suffering, others } = found;
   const all = sufferingText(found);
   if (isSlowOnly) return `${all}; the log has no fast ones to compare them with`;
-  if (others.count < FEW_REQUESTS)
+
+  if (others.count < FEW_REQUESTS) {
     return `${all}, and the log has ${others.count === 0 ? 'no others' : `only ${counted(others.count, 'other')}`} at that time`;
+  }
 
   const theOthers = `the ${counted(others.count, 'other')}`;
-  if (traits.length === 0)
+  if (traits.length === 0) {
     return `no kind of request or sender sets the ${all} apart from ${theOthers}`;
+  }
+
   if (traits.some(({ kind }) => isOfSender(kind))) return victimText(found, name);
 
   const howMany =
@@ -105,13 +109,19 @@ export function isolatedText(found: Contrast, name: TraitNamer): string {
 /** Says where to look if only certain requests suffer. A trait says who suffers, so the advice names no culprit. */
 export function isolatedAdvice({ kind, traits, areAllWrites }: Contrast): string {
   const has = (wanted: TraitKind): boolean => traits.some((trait) => trait.kind === wanted);
-  if (has('file'))
+  if (has('file')) {
     return "Look at that log's API server: its CPU, its memory and its connection to etcd.";
-  if (has('webhook'))
+  }
+
+  if (has('webhook')) {
     return 'Check that webhook, and any validating one for these writes: an audit log does not name those.';
+  }
+
   if (kind !== 'slow') return "Look for the reason in the API server's log.";
-  if (traits.some((trait) => isOfSender(trait.kind)))
+
+  if (traits.some((trait) => isOfSender(trait.kind))) {
     return `Check the queues of their priority level, and the webhooks for ${areAllWrites ? 'admission' : 'authentication'} and authorization.`;
+  }
 
   return areAllWrites
     ? 'Look for an admission webhook that matches these writes. "etcd-list metrics" has the time of each.'

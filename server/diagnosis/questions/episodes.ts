@@ -41,8 +41,9 @@ export function episodeOf(
   until?: number,
 ): Episode {
   const dated = datesOf(rows);
-  if (times === undefined || dated === undefined)
+  if (times === undefined || dated === undefined) {
     return { since: 0, until: 0, isFromStart: true, isToEnd: true };
+  }
 
   const maxSlack = Math.max(WINDOW_MS / 2, lengthOf(dated) / MIN_PAUSES_PER_EPISODE);
   const slack = Math.min(usualPauseMs(rows), maxSlack);

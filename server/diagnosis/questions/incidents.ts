@@ -116,8 +116,10 @@ function absorbs({ episode, symptoms }: Part, shorter: Episode): boolean {
   if (symptoms[0]?.kind === 'refused') return true;
 
   const beginsWithIt = Math.abs(shorter.since - episode.since) <= PAUSE_MS;
-  if (symptoms[0]?.kind === 'slow')
+  if (symptoms[0]?.kind === 'slow') {
     return beginsWithIt || MAX_LENGTH_FACTOR * lengthOf(shorter) >= lengthOf(episode);
+  }
+
   return beginsWithIt && Math.abs(shorter.until - episode.until) <= PAUSE_MS;
 }
 
@@ -199,8 +201,10 @@ function symptomPart(
     return { ...part, causes: [...accused, ...etcd, ...victims] };
   }
 
-  if (followsFlowControlChange(symptom, input))
+  if (followsFlowControlChange(symptom, input)) {
     return { ...part, topic: 'flowControl', causes: [victim] };
+  }
+
   if (location === undefined) return { ...part, causes: [victim] };
   return { ...part, causes: [{ ...checkGuess(location, symptom, input), symptom }] };
 }
@@ -218,8 +222,9 @@ function mayExplain(
 
   // Its load may hold up requests like its own, such as reads of the same resource.
   const traits = suspect.mostAdded.traits ?? {};
-  if (location.isolated.traits.every(({ kind, values }) => values.includes(traits[kind] ?? '')))
+  if (location.isolated.traits.every(({ kind, values }) => values.includes(traits[kind] ?? ''))) {
     return true;
+  }
 
   // A suspect that rose may share an API server or a priority level with the senders that suffer.
   return location.kind === 'apiServer' && hasRisen(suspect);

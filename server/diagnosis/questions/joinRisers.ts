@@ -90,8 +90,9 @@ function findRelated(
     // Behind a load balancer, all programs have the same address.
     const risen = new Set(bursts.map(programOf));
     const others = traffic.filter(({ sender, traits }) => traits?.[kind] && !risen.has(sender));
-    if (!isMost(others.filter(hasValue).length, others.length))
+    if (!isMost(others.filter(hasValue).length, others.length)) {
       return { bursts, shared: { kind, values: [value] } };
+    }
   }
 
   // Equal times alone are weak evidence, so join only bursts with a finding, or only small bursts of watches.

@@ -94,8 +94,10 @@ export function measureLatency(input: CountedInput): Latency {
   );
   const slowMs = slowLimitMs(baselineMs);
   const windows = new Map<number, WindowLatency>();
-  for (const { start, ms, slowdown, kinds } of medians)
+  for (const { start, ms, slowdown, kinds } of medians) {
     windows.set(start, { ms, slowdown, isSlow: kinds >= MIN_SLOW_KINDS && ms >= slowMs });
+  }
+
   const fallback = { ms: 0, slowdown: quantile(slowdowns) ?? 1, isSlow: false };
   const at = (time: number): WindowLatency => {
     const start = bucketStart(time, windowMs);
@@ -110,8 +112,10 @@ export function measureLatency(input: CountedInput): Latency {
       // `last` is when the last request began, so add the time that it probably ran.
       const end = last + Math.min(PAUSE_MS, ms / Math.max(1, timed));
       let slowest = at(first);
-      for (let time = bucketStart(first, windowMs) + windowMs; time <= end; time += windowMs)
+      for (let time = bucketStart(first, windowMs) + windowMs; time <= end; time += windowMs) {
         if (at(time).slowdown > slowest.slowdown) slowest = at(time);
+      }
+
       return slowest;
     },
     baseSlowdown: quantile(slowdowns, CALM_QUANTILE) ?? 1,

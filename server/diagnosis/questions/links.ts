@@ -114,8 +114,9 @@ export function linkToSlowness(
 
   // Even a client that keeps etcd busy may only have met a slow disk.
   const pointsToEtcd = location?.kind === 'etcd';
-  if (pointsToEtcd && location.clue === 'measured')
+  if (pointsToEtcd && location.clue === 'measured') {
     return link && usesEtcd(demand) ? 'guessed' : undefined;
+  }
 
   // While etcd stalls, the reads of anybody who comes to look pile up, so that is no sign of a flood.
   const onlyLooks = pointsToEtcd && demand.mostAdded.kind !== 'write';

@@ -31,8 +31,10 @@ export function locate(symptom: Symptom, input: CountedInput): Location | undefi
   const isolated = found?.isIsolated === true ? found : undefined;
   const traitKinds = isolated?.traits.map((trait) => trait.kind) ?? [];
   const isFailing = symptom.kind === 'failing';
-  if (spentMostIn('webhook', symptom) && !traitKinds.includes('webhook'))
+  if (spentMostIn('webhook', symptom) && !traitKinds.includes('webhook')) {
     return { kind: 'webhook', clue: 'measured' };
+  }
+
   if (isolated === undefined) return locateByClass(symptom, input);
 
   // The finding about errors already names their program, or in a scrape their resource.
@@ -52,8 +54,10 @@ function isolatedIn(kind: Location['kind'], isolated: Contrast, symptom: Symptom
   const waited = symptom.kind === 'slow' || symptom.meanMs >= OBJECTIVE_MS.object;
 
   // Writes through a mutating webhook may have waited for a validating one: without its time, it is a guess.
-  if (waited && isolated.traits.some(isWebhook) && !spentMostIn('webhook', symptom))
+  if (waited && isolated.traits.some(isWebhook) && !spentMostIn('webhook', symptom)) {
     return { kind: 'webhook', clue: 'compared', isolated };
+  }
+
   return { kind, clue: 'isolated', isolated };
 }
 
@@ -83,8 +87,9 @@ function locateByClass(symptom: Symptom, input: CountedInput): Location | undefi
 
   // Short stalls of etcd also slow only some writes, but unlike a webhook they catch Leases.
   const sparesLeases = symptom.affected.every(({ traffic }) => traffic.resource !== LEASES);
-  if (badWrites === 'some' && sparesLeases && (etcdReads === 'fine' || writes === 'fine'))
+  if (badWrites === 'some' && sparesLeases && (etcdReads === 'fine' || writes === 'fine')) {
     return { kind: 'webhook', clue: 'compared' };
+  }
 
   // A stalled etcd holds requests for seconds. A starved server slows them all by a factor.
   return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', clue: 'guessed' };

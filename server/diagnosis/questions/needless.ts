@@ -55,8 +55,9 @@ export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
 
 /** Whether a client has just changed workloads, each about once. Helm and a drain then poll them. */
 function waitsForRollout({ sender, episode }: Unjudged, input: PricedInput): boolean {
-  if (sender.isKubernetes || input.isScrape === true || lengthOf(episode) > LASTING_MS)
+  if (sender.isKubernetes || input.isScrape === true || lengthOf(episode) > LASTING_MS) {
     return false;
+  }
 
   return input.traffic
     .filter((each) => each.sender === sender && triggersControllers(each))
@@ -87,8 +88,9 @@ function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
   const count = countOf(rows);
 
   // Use the counted repeats if the input has them. The rest of this function estimates them.
-  if (rows.every(({ again }) => again !== undefined))
+  if (rows.every(({ again }) => again !== undefined)) {
     return sum(rows.map(({ again = 0 }) => again)) >= MIN_AGAIN_SHARE * count;
+  }
 
   const dates = input.isScrape === true ? undefined : datesOf(rows);
 

@@ -45,8 +45,9 @@ export function findRestarts(input: CountedInput): Restart[] {
       isDueToRestart([each], gap) || isDueToRestart([{ ...each, gap }], downtime(each));
     if (restarts.some(isSameRestart)) continue;
 
-    if (startAtEnd(gap, WINDOW_MS) !== undefined || missesSenders(gap))
+    if (startAtEnd(gap, WINDOW_MS) !== undefined || missesSenders(gap)) {
       restarts.push({ kind: 'restart', gap, startedAt: startAtEnd(gap, REACTION_MS) });
+    }
   }
 
   // A start leaves no silence if other API servers answered meanwhile.

@@ -229,8 +229,9 @@ function hasSameScope(cause: StatedCause, symptom: Symptom): boolean {
   if (!overlaps(cause.episode, symptom.episode)) return false;
 
   // Each line about a slow step is the trace of one slow request.
-  if (cause.symptom === undefined && cause.stated.reason.step && symptom.kind === 'slow')
+  if (cause.symptom === undefined && cause.stated.reason.step && symptom.kind === 'slow') {
     return isMost(cause.lines, symptom.count);
+  }
 
   const resources = new Set(cause.symptom?.affected.map(({ traffic }) => traffic.resource));
 
@@ -269,8 +270,10 @@ function isEffectOf(effect: StatedCause, cause: StatedCause): boolean {
   if (causeFault === 'client') return false;
 
   // The same name means the same fault, except for a watch cache, whose name may be a revision.
-  if (fault === causeFault && name !== '' && fault !== 'watchCache')
+  if (fault === causeFault && name !== '' && fault !== 'watchCache') {
     return name === cause.stated.name;
+  }
+
   if (fault !== causeFault && fault !== 'watchCache') return false;
 
   return (

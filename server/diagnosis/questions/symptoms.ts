@@ -143,8 +143,9 @@ export function findSymptoms(
 /** Cuts a long run in which most requests are fine down to its rises, if any: a trickle is no incident. */
 function withoutTrickle(kind: Symptom['kind'], run: readonly Hit[], span: InputSpan): Symptom[] {
   const whole = symptomOf(kind, run, span);
-  if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.sent ?? 0))
+  if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.sent ?? 0)) {
     return [whole];
+  }
 
   const rows = run.map(({ row }) => row);
   const rises = findRises(rows, { ...span, times: whole.episode }).map(({ since, until }) =>

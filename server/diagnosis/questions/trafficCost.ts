@@ -97,8 +97,9 @@ function costMs(traffic: Traffic, latency: Latency, workShare: number, span: Cos
     throttled.flatMap((period) => rowsWithin(timed, widened(period, WINDOW_MS, 0), span)),
   );
   const calm = timed.filter((row) => !queued.has(row) && !latency.during(row).isSlow);
-  if (traffic.kind === 'list')
+  if (traffic.kind === 'list') {
     return listCostMs(traffic, { timed, calm, workShare }, latency, span);
+  }
 
   // No object is large enough to miss the objective, so such requests waited for something else.
   const withinObjective = calm.filter((row) => msPerRequest(row) < OBJECTIVE_MS.object);
@@ -133,8 +134,9 @@ function listCostMs(
   // Trust a minority of calm lists only if they are faster: those at an incident's edge are slow too.
   const calmAreFaster =
     calm.length >= FEW_REQUESTS && CLEARLY_LONGER * meanMs(calm) < meanMs(timed);
-  if (isMost(calm.length, timed.length) || calmAreFaster)
+  if (isMost(calm.length, timed.length) || calmAreFaster) {
     return bounded(unslowedMs(calm, latency) * workShare);
+  }
 
   // The list may have caused the slowdown, and then dividing by it hides the list's cost. That is
   // likely if the server was calm without it, or if it takes far longer than a small request.

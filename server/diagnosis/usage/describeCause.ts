@@ -173,8 +173,10 @@ function whereText(
 ): string {
   const parts = namespaces.filter((each) => each.resource === group.resource && bytesOf(each) > 0);
   const main = parts.find((each) => bytesOf(each) >= MAIN_SHARE * bytesOf(group));
-  if (main === undefined)
+  if (main === undefined) {
     return parts.length < 2 ? '' : ` in ${counted(parts.length, 'namespace')}`;
+  }
+
   return `${parts.length > 1 ? ', mostly' : ''} in ${plainText(main.namespace)}`;
 }
 
@@ -213,8 +215,9 @@ function manyHistories(
     return { clause, advice, title, figures, nextStep: COMPACT, withoutRepair };
   }
 
-  if (isOneOff)
+  if (isOneOff) {
     return { clause, title: `Updated ${resource} left their history`, figures, ...COMPACT_STEP };
+  }
 
   return {
     clause,

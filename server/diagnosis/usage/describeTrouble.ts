@@ -125,12 +125,14 @@ export function findTrouble(cluster: Cluster, isSnapshot: boolean): Trouble | un
   // A snapshot shows only the past, so it cannot say whether etcd has room now.
   if (isSnapshot) return { ...alarm, title: 'etcd was full' };
   if (names !== 'NOSPACE' || room === 'unknown') return { ...alarm, title: 'etcd refuses writes' };
-  if (room === 'tight')
+
+  if (room === 'tight') {
     return {
       ...alarm,
       title: 'etcd is full',
       clause: 'etcd is full and refuses writes (alarm NOSPACE)',
     };
+  }
 
   return {
     ...alarm,
@@ -196,16 +198,20 @@ export function describeAlarmGaps(cluster: Cluster, isSnapshot: boolean): string
   const named = (ids: readonly string[]): string =>
     `${ids.length === 1 ? 'member' : 'members'} ${ids.join(', ')}`;
   const clauses: string[] = [];
-  if (alarmed.length > 0)
+  if (alarmed.length > 0) {
     clauses.push(`the alarm belongs to ${named(alarmed)}, which this report did not read`);
+  }
+
   if (room === 'partial') {
     const others = unread.length > 0 ? named(unread) : 'other members';
     clauses.push(`${others} may still be full: give the endpoints of all members to check`);
   }
 
-  if (room === 'unknown')
+  if (room === 'unknown') {
     clauses.push(
       'its quota is unknown: if every file is well below it, disarming the alarm is enough',
     );
+  }
+
   return clauses;
 }

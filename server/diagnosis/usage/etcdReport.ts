@@ -99,8 +99,9 @@ function chooseTables(
   const written = isVerbose ? [objectTables(usage, 10).rewritten] : [];
 
   // Several causes need the screen for their sentences.
-  if (cause !== 'none' && sentences.length > 1)
+  if (cause !== 'none' && sentences.length > 1) {
     return [usageTable(usage, { resources: 3, namespaces: 0, minShare }), ...written];
+  }
 
   // `written` already has the table of rewritten objects, so do not show it twice.
   const proof = isVerbose && PROOFS[cause] === 'rewritten' ? undefined : PROOFS[cause];
@@ -164,8 +165,10 @@ export function describeDatabase(database: DatabaseUsage, isDamaged = false): Da
   const free = sizeBytes - inUseBytes;
 
   // The lost pages of a damaged snapshot look free.
-  if (!isDamaged && inUseBytes > 0 && free > 0.1 * sizeBytes)
+  if (!isDamaged && inUseBytes > 0 && free > 0.1 * sizeBytes) {
     sentences.push(`Defragmentation frees about ${bytesText(free)}.`);
+  }
+
   return { text: sentences.join(' '), sizeBytes, inUseBytes, quotaBytes };
 }
 

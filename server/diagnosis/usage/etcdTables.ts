@@ -201,8 +201,10 @@ function resourcePart(usage: ResourceUsage, limits: ResourceLimits, wholeBytes: 
 /** The largest and the most rewritten objects, as rows for below their resources. */
 export function objectRows(usage: EtcdUsage, wholeBytes: number): readonly Row<UsageItem>[] {
   const parts = new Map<string, Part>();
-  for (const object of usage.largestObjects)
+  for (const object of usage.largestObjects) {
     parts.set(object.key, { name: object.name, bytes: object.bytes, object });
+  }
+
   for (const object of usage.mostRewritten) {
     const { key, name, bytes } = object;
     parts.set(key, {

@@ -101,8 +101,10 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const [lead, ...rest] = describeFindings(described, found, usage);
   const evidence = described.length === 0 ? sentences.slice(1) : [];
   const findings = memberTroubles.map(({ finding }) => finding);
-  if (lead)
+  if (lead) {
     findings.push({ ...lead, summary: sentences[0] ?? '', evidence, advice: remedies }, ...rest);
+  }
+
   if (huge) findings.push(huge.finding);
   findings.sort((a, b) => Number(a.severity === 'note') - Number(b.severity === 'note'));
   return {
@@ -132,8 +134,11 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
 /** Says whether a snapshot is intact. A data file never has a checksum, and gets a note of its own. */
 function checkChecksum({ backup, isDamaged }: EtcdUsage): HealthCheck[] {
   if (backup === undefined || backup.snapshot.isDataFile) return [];
-  if (!backup.snapshot.hasChecksum)
+
+  if (!backup.snapshot.hasChecksum) {
     return [{ status: 'trouble', text: "no checksum: etcd's restore will refuse this snapshot" }];
+  }
+
   return isDamaged ? [] : [{ status: 'healthy', text: 'snapshot intact: its checksum matches' }];
 }
 
@@ -195,8 +200,9 @@ function describeFindings(
   const [first, ...others] = findings;
 
   // A part of the keys need not be what fills etcd.
-  if (first === undefined || !lacksRoom || usage.isNarrowed)
+  if (first === undefined || !lacksRoom || usage.isNarrowed) {
     return [{ ...plain, ...card, summary: clause }, ...findings];
+  }
 
   const { severity, basis, title } = card;
   return [{ ...first, severity, basis, title: `${title}: ${first.title}` }, ...others];
@@ -210,8 +216,10 @@ function noCause(usage: EtcdUsage, opening: string): string[] {
   const { groups, isNarrowed, isSnapshot, history } = usage;
   const [largest] = groups;
   const nothing = opening === '' ? 'nothing stands out' : 'no single cause stands out';
-  if (usage.isDamaged)
+  if (usage.isDamaged) {
     return ['what is left of the damaged snapshot does not show what fills etcd'];
+  }
+
   if (usage.cut) return ['the keys that were read do not show what fills etcd'];
 
   const lacksDeleted = isNarrowed && history.kind === 'estimated';
@@ -358,8 +366,10 @@ const WHY_UNKNOWN = {
 
 function historyNotes({ history }: EtcdUsage): string[] {
   if (history.kind === 'exact') return [];
-  if (history.kind === 'unknown')
+
+  if (history.kind === 'unknown') {
     return [`The history is unknown: ${WHY_UNKNOWN[history.reason]}.`];
+  }
 
   const lacks = history.lacksDeleted ? ', and lacks deleted objects' : '';
   return [

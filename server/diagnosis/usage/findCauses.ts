@@ -188,8 +188,9 @@ const isFew = (sum: ObjectSum, group: GroupTotals): boolean =>
   sum === group.huge || sum.objects <= MAX_FEW_OBJECTS;
 
 function familyShare(family: FamilyTotals | HelmTotals): number {
-  if ('releases' in family)
+  if ('releases' in family) {
     return family.revisionsEach >= MIN_HELM_REVISIONS ? USAGE_SHARE.unusual : USAGE_SHARE.busy;
+  }
 
   const { kind } = family;
   const { objects } = family.live;

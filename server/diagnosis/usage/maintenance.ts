@@ -40,8 +40,9 @@ export function commandsNote(): string {
   const shell = userShell();
   const login = 'ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY first, and with a login ETCDCTL_USER';
   const isWindowsShell = shell === 'cmd' || shell === 'powershell';
-  if (!isWindowsShell)
+  if (!isWindowsShell) {
     return `The advice has commands for bash, zsh or fish; none was run. With TLS, export ${login}.`;
+  }
 
   const name = shell === 'cmd' ? 'cmd.exe' : 'PowerShell';
   return `The advice has commands for ${name}; none was run. Their variables stay set, so close the terminal afterwards. With TLS, set ${login}.`;

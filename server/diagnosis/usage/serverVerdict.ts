@@ -173,8 +173,10 @@ function fileCard(usage: ServerUsage): Card {
   const [largest] = rows;
   const updated = mostUpdated(usage);
   const figures: string[] = [];
-  if (knownBytes(usage) > 0)
+  if (knownBytes(usage) > 0) {
     figures.push(`objects of known size: about ${bytesText(knownBytes(usage))}`);
+  }
+
   if (largest?.bytes) figures.push(`${nameOf(largest)}: about ${bytesText(largest.bytes)}`);
   if (updated) figures.push(`${counted(updated.update, 'update')} of ${nameOf(updated)}`);
   const note = { severity: 'note', when: '', basis: 'measured', figures } as const;
@@ -229,8 +231,9 @@ function limitSentence({ provider }: ServerUsage): string {
 function unexplainedText(usage: ServerUsage, sizeBytes: number): string {
   const known = knownBytes(usage);
   const rest = sizeBytes - known;
-  if (known === 0 || !usage.hasAllResources || rest < Math.max(known, MIN_UNEXPLAINED_BYTES))
+  if (known === 0 || !usage.hasAllResources || rest < Math.max(known, MIN_UNEXPLAINED_BYTES)) {
     return '';
+  }
 
   const others = hasAllSizes(usage) ? 'keys that this server does not count' : 'other objects';
   return `, but the objects of known size take only about ${bytesText(known)}: the rest is history, free space or ${others}`;
@@ -262,8 +265,10 @@ function startSentence({ rows, seconds = Infinity }: ServerUsage): string {
 }
 
 function objectsSentence(usage: ServerUsage): string {
-  if (usage.skipped === 'resources')
+  if (usage.skipped === 'resources') {
     return 'The largest resource is unknown: some lines with counts or sizes could not be read. Correct them and try again.';
+  }
+
   return knownBytes(usage) > 0 ? sizeSentence(usage) : countSentence(usage);
 }
 
@@ -296,8 +301,9 @@ function countSentence({ rows, hasAllResources }: ServerUsage): string {
   const uncounted = rows.filter(isUncounted);
   const first = rows.find(({ keys = 0 }) => keys > 0);
   const unknown = uncounted.length === 0 ? '' : `The count of ${namesText(uncounted)} is unknown.`;
-  if (first === undefined)
+  if (first === undefined) {
     return unknown || (rows.length === 0 ? '' : 'These metrics count no objects.');
+  }
 
   const others = rows.length - uncounted.length;
   const among =
@@ -364,8 +370,10 @@ export function serverNotes(usage: ServerUsage, now: number): string[] {
     );
   }
 
-  if (uncounted.length > 0)
+  if (uncounted.length > 0) {
     notes.push(`The server reports no current count of ${namesText(uncounted)}.`);
+  }
+
   if (unsized.length > 0) {
     notes.push(
       `The server reports no size for ${counted(unsized.length, 'resource')}. Kubernetes estimates sizes since 1.34, but not for events.`,

@@ -123,8 +123,9 @@ function reportSending(client: Client, onSent: () => void): void {
   const follow = (): void => {
     const state = channel.getConnectivityState(false);
     if (state === READY) onSent();
-    else if (state === IDLE || state === CONNECTING)
+    else if (state === IDLE || state === CONNECTING) {
       channel.watchConnectivityState(state, Infinity, follow);
+    }
   };
 
   follow();

@@ -144,8 +144,10 @@ const EDGE = Uint8Array.of(0);
 
 /** What a refused user may read instead. */
 export function grantsText(grants: readonly Grant[] | undefined): string {
-  if (grants === undefined)
+  if (grants === undefined) {
     return 'this needs a role with read access. If the user may read some prefix, list that one';
+  }
+
   if (grants.length === 0) return 'none of its roles allows reading';
 
   const names = grants.slice(0, MAX_NAMED_GRANTS).map(grantText);

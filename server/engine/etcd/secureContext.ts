@@ -46,8 +46,9 @@ export function secureContext(tls: TlsConfig): SecureContext {
     );
 
     // OpenSSL accepts a key of another type than the certificate's, and then sends no certificate.
-    if (!cert || !key || new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+    if (!cert || !key || new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
       return context;
+    }
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') throw unusable(error);

@@ -103,8 +103,9 @@ export class CharacterFilter {
   forEachCandidate(characters: string, onMatch: (text: number) => void): void {
     const wanted = new Int32Array(WORDS);
     setCharacterBits(characters, wanted, 0);
-    for (let at = 0; at < this.held.length; at += WORDS)
+    for (let at = 0; at < this.held.length; at += WORDS) {
       if (this.hasAll(at, wanted)) onMatch(at / WORDS);
+    }
   }
 
   private hasAll(at: number, wanted: Int32Array): boolean {

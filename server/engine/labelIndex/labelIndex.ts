@@ -104,10 +104,14 @@ export class LabelIndex {
     if (label !== undefined && matchesNothing(label)) return this.none();
 
     const all = ObjectSet.all(this.coverage.objects);
-    for (const requirement of label?.requirements ?? [])
+    for (const requirement of label?.requirements ?? []) {
       all.intersect(this.objectsWithLabel(requirement));
-    for (const requirement of field?.requirements ?? [])
+    }
+
+    for (const requirement of field?.requirements ?? []) {
       all.intersect(this.objectsWithField(requirement));
+    }
+
     return all;
   }
 

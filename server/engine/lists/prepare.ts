@@ -78,8 +78,10 @@ export async function prepareList(
   options: PrepareOptions,
 ): Promise<PreparedList> {
   checkListRequest(request);
-  if (request.continueToken === '' && (await connection.isReplaced?.()))
+  if (request.continueToken === '' && (await connection.isReplaced?.())) {
     options.notice({ kind: 'snapshotReplaced' });
+  }
+
   const found = await findTarget(request, connection, options);
 
   // A search counts the objects that it cannot decrypt, and returns none of them.
@@ -126,8 +128,10 @@ export async function resolveTarget(
   if (isPrefix({ resource: word })) return prefixTarget(word, lookup.root);
 
   const target = await resolveResource(word, lookup);
-  if (!target.namespaced && namespace !== '' && !isNamespaceAssumed)
+  if (!target.namespaced && namespace !== '' && !isNamespaceAssumed) {
     lookup.notice({ kind: 'notNamespaced', name: target.name });
+  }
+
   return target;
 }
 

@@ -104,8 +104,9 @@ function parseSelector<T>(
   try {
     return parse(text);
   } catch (error) {
-    if (error instanceof SelectorError)
+    if (error instanceof SelectorError) {
       throw new RequestError({ kind, text, error, resource: filters.resource });
+    }
 
     throw error;
   }

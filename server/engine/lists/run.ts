@@ -190,8 +190,10 @@ function createPageHooks(
   return {
     onRequest: handlers.request,
     onItems: (items) => {
-      for (const notes of itemNotes)
+      for (const notes of itemNotes) {
         for (const note of notes.notesFor(items)) handlers.notice(note);
+      }
+
       storage.add(items);
       return handlers.rows(items);
     },
@@ -247,8 +249,9 @@ async function noteUnlistedKey(
  */
 function noteFailedCheck(hint: 'root' | 'key', notice: ListHandlers['notice']) {
   return (error: unknown): undefined => {
-    if (isTransient(error) || isEtcdError(error, 'compacted'))
+    if (isTransient(error) || isEtcdError(error, 'compacted')) {
       notice({ kind: 'notChecked', hint, error });
+    }
   };
 }
 

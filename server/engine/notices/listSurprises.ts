@@ -26,12 +26,16 @@ export function listSurprises(list: List, words: readonly string[] = []): string
   if (limit > 0n && !toEnd && appliedFilters(list).length > 0) lines.push(UNCOUNTED_REST);
   if (pinsRevision(list)) lines.push(pinnedRevisionLine(list, words));
   const isPods = findResource(resource)?.resource.resource === 'pods';
-  if (isPods && /(?:^|,)status\.phase==?Running(?:,|$)/.test(fieldSelector))
+  if (isPods && /(?:^|,)status\.phase==?Running(?:,|$)/.test(fieldSelector)) {
     lines.push(
       'status.phase=Running includes Pods that kubectl shows as CrashLoopBackOff or Terminating',
     );
-  if (isPods && /(?:^|,)status\.phase!=Running(?:,|$)/.test(fieldSelector))
+  }
+
+  if (isPods && /(?:^|,)status\.phase!=Running(?:,|$)/.test(fieldSelector)) {
     lines.push('status.phase!=Running misses Pods in CrashLoopBackOff whose phase is Running');
+  }
+
   return lines;
 }
 

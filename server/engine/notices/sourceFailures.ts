@@ -70,8 +70,10 @@ function etcdRemedy(error: EtcdError, remedies: Remedies): string | undefined {
 
   // A login and a watch need a leader in any case.
   const isRead = method === 'range' || method === 'rangeStream';
-  if (isNoLeader(error) && isRead)
+  if (isNoLeader(error) && isRead) {
     return `${CHECK_QUORUM}. To read this member's data, which may be old, ${remedies.readSerializably}`;
+  }
+
   if (code === 'deadline') return `try again, or ${remedies.raiseTimeout}`;
   if (code === 'userEmpty') return remedies.setUser;
 

@@ -26,8 +26,9 @@ export function whyUnreadable(error: unknown, largest: number): string {
     error instanceof TarError ||
     error instanceof ZipError ||
     error instanceof UnpackLimitError
-  )
+  ) {
     return error.message;
+  }
 
   const { code = 'unreadable', path = '' } = (error ?? {}) as NodeJS.ErrnoException;
 

@@ -34,8 +34,9 @@ export class EtcdctlOutput {
 
   /** Returns whether the line is etcdctl's output. Throws `SampleError`. */
   readLine(text: string): boolean {
-    if (text.length > MAX_LINE_LENGTH || this.members.size + this.keyLines.size > MAX_SAMPLES)
+    if (text.length > MAX_LINE_LENGTH || this.members.size + this.keyLines.size > MAX_SAMPLES) {
       return false;
+    }
 
     // etcdctl 3.7 draws its table with box characters.
     const line = text.replaceAll('│', '|');
@@ -68,18 +69,22 @@ export class EtcdctlOutput {
 
   /** Throws `ScrapeError` for counts that would be misread. */
   samples(): Sample[] {
-    if (this.hasFields)
+    if (this.hasFields) {
       throw new ScrapeError(
         'it is the output of "-w fields": use "etcdctl endpoint status -w json"',
       );
-    if (this.keys.has('kube-system'))
+    }
+
+    if (this.keys.has('kube-system')) {
       throw new ScrapeError(
         'it counts keys by namespace: count them by resource, with "cut -d/ -f3"',
       );
+    }
 
     // If every line repeats, the text probably has two counts, and adding them would be wrong.
-    if (this.keyLines.size > 1 && [...this.keyLines.values()].every((times) => times > 1))
+    if (this.keyLines.size > 1 && [...this.keyLines.values()].every((times) => times > 1)) {
       throw new ScrapeError('it has each line more than once: give one count');
+    }
 
     const members = [...this.members].flatMap(([instance, { sizes, errors }]) => [
       ...[MEMBER.size, MEMBER.inUse, MEMBER.quota].map((name, i) =>

@@ -17,11 +17,15 @@ export function noListsText({
   lines,
   isQueryResult,
 }: Scrape): string | undefined {
-  if (servers.some(({ counters }) => counters.size > 0) || openWatches(servers).size > 0)
+  if (servers.some(({ counters }) => counters.size > 0) || openWatches(servers).size > 0) {
     return undefined;
+  }
+
   if (membersOf(members, [], undefined).length > 0) return undefined;
-  if (members.length > 0)
+
+  if (members.length > 0) {
     return `has only sizes, for "etcd-list usage": use all of etcd's /metrics`;
+  }
 
   const [most] = [...stored].sort(([, a], [, b]) => b.keys - a.keys);
   if (most !== undefined) {

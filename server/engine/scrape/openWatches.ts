@@ -24,8 +24,9 @@ export function addedWatches(
 ): Map<string, number> {
   const added = new Map<string, number>();
   const add = (server: ServerScrape, sign: number): void => {
-    for (const [resource, count] of openWatches([server]))
+    for (const [resource, count] of openWatches([server])) {
       added.set(resource, (added.get(resource) ?? 0) + sign * count);
+    }
   };
 
   const comparable = older.filter((server) => samplesNamed([server], OPEN_REQUESTS).length > 0);

@@ -57,8 +57,10 @@ export class QueryResult {
 
   /** Takes one value of a series. Throws `SampleError`. */
   addPoint(labels: Labels, value: number, at: number | string | undefined): void {
-    if (labels.has('le') || labels.has('quantile'))
+    if (labels.has('le') || labels.has('quantile')) {
       throw new SampleError(`it is a bucket or a quantile, not a count of requests: ${QUERY}`);
+    }
+
     if (!labels.has('verb')) throw new SampleError(NO_VERB);
     if (!(value >= 0 && value < Infinity)) throw new SampleError(`its value ${value} is no count`);
     if (this.series.size >= MAX_SERIES) throw new SampleError('there are too many series');
@@ -97,13 +99,16 @@ export class QueryResult {
     if (this.ambiguous.every(({ isWhole }) => isWhole)) this.settle(WHOLE);
 
     // Locales that group thousands with a point do not separate cells with a comma.
-    if (this.table?.delimiter === ',' && this.ambiguous.every(({ cell }) => cell.includes('.')))
+    if (this.table?.delimiter === ',' && this.ambiguous.every(({ cell }) => cell.includes('.'))) {
       this.settle(',');
+    }
+
     const [unread] = this.ambiguous;
-    if (unread !== undefined)
+    if (unread !== undefined) {
       throw new ScrapeError(
         `no value shows whether "${unread.cell}" has a fraction or thousands: ${UNFORMATTED}`,
       );
+    }
 
     const { kind, scale = 1 } = this.guess ?? {};
     return [...this.series.values()].map(({ labels, total }) => ({
@@ -130,12 +135,16 @@ export class QueryResult {
 
   private readRow(cells: readonly string[], header: readonly string[]): void {
     if (isTotalLabel(cells[0] ?? '')) return;
-    if (cells.slice(header.length).some((cell) => cell !== ''))
+
+    if (cells.slice(header.length).some((cell) => cell !== '')) {
       throw new SampleError(`it has more cells than the header: ${UNFORMATTED}`);
-    if (header.some((name) => /^__name__$|^[\w:]+\{/.test(name)))
+    }
+
+    if (header.some((name) => /^__name__$|^[\w:]+\{/.test(name))) {
       throw new SampleError(
         `a metric with its name is read only from JSON or text: save that, or ${QUERY}`,
       );
+    }
 
     const at = cells[header.findIndex((name) => TIME.test(name))];
     const columns = header.map((name, i) => [name, cells[i] ?? ''] as const);
@@ -148,16 +157,18 @@ export class QueryResult {
     if (series.length > 0) return;
 
     const labels = columns.filter(([name]) => LABEL.test(name));
-    if (labels.length === 0)
+    if (labels.length === 0) {
       throw new SampleError('no column names a label: set the legend in Grafana to "Verbose"');
+    }
 
     const numbers = columns
       .filter(([name]) => !LABEL.test(name) && !TIME.test(name))
       .map(([name, cell]) => ({ name, cell, ...readCountName(name) }))
       .filter(({ cell, rank }) => rank >= 0 || readNumber(cell) !== undefined);
     const value = numbers.length === 1 ? numbers[0] : chooseCount(numbers);
-    if (value === undefined)
+    if (value === undefined) {
       throw new SampleError('it needs exactly one column of values, such as "Value"');
+    }
 
     for (const { name } of numbers) if (name !== value.name) this.unused.add(name);
     const own = new Map(labels.map(([name, cell]) => [name.toLowerCase(), cell]));
@@ -173,8 +184,9 @@ export class QueryResult {
       return;
     }
 
-    if (typeof number !== 'object')
+    if (typeof number !== 'object') {
       throw new SampleError(`its value is not a plain number: ${UNFORMATTED}`);
+    }
 
     this.isRate ||= value.isRate || number.isRate === true;
     if (number.groupMark !== undefined) this.settle(number.groupMark);

@@ -57,8 +57,9 @@ export class SampleParser {
     this.take('blank');
     const time = this.take('word');
     const at = timeOf(time);
-    if (at === undefined && time !== undefined)
+    if (at === undefined && time !== undefined) {
       throw new SampleError('its timestamp is not a number');
+    }
 
     this.take('blank');
     const isEnd = this.at === line.length || line[this.at] === '#';

@@ -126,10 +126,11 @@ export class ScrapeReader {
     const [first, latest] = [samples[0], samples.at(-1)];
     if (first === undefined || latest === undefined) this.fault(1, NO_RESULT);
     else if (first.name !== UNNAMED) this.takeRange(first, latest, 1);
-    else
+    else {
       this.trying(1, () => {
         for (const each of samples) this.take(each, 1);
       });
+    }
   });
   private readonly result = new QueryResult();
   private readonly etcdctl = new EtcdctlOutput();
@@ -185,8 +186,10 @@ export class ScrapeReader {
     this.beginning = '';
     this.input.end();
     this.endSeries();
-    for (const sample of [...this.result.samples(), ...this.etcdctl.samples()])
+    for (const sample of [...this.result.samples(), ...this.etcdctl.samples()]) {
       this.take(sample, 1);
+    }
+
     const { source, faults, faultCount, kept, others, openEnd } = this;
     const all = [...this.servers.values()].map((server) => this.named(server));
     const has = ({ samples }: ServerScrape, isOfEtcd: boolean): boolean =>
@@ -265,8 +268,9 @@ export class ScrapeReader {
 
     const reader = new ScrapeReader(this.source, this.roles);
     for (const { sample, line } of this.firsts) {
-      if (sample.at === this.firstTimes.get(instanceOf(sample)))
+      if (sample.at === this.firstTimes.get(instanceOf(sample))) {
         reader.takeRange(sample, sample, line);
+      }
     }
 
     return reader.end();
@@ -331,8 +335,9 @@ export class ScrapeReader {
       else this.take(withoutCountTime(this.parser.parse(text)), line.number);
     };
 
-    if (this.trying(line.number, read, line.ended ? '' : ': the text ends in the middle of it'))
+    if (this.trying(line.number, read, line.ended ? '' : ': the text ends in the middle of it')) {
       return;
+    }
 
     const metric = SPOILED_COUNT.test(text) ? COUNTED_KEYS : (SPOILED_SAMPLE.exec(text)?.[1] ?? '');
     if (this.roles.has(metric)) this.skippedMetrics.add(metric);

@@ -81,8 +81,9 @@ export async function compareClusters(
 
     const again = await readStatuses(etcd, [first.endpoint], signal);
     const seen = [...twins, ...again.filter(({ memberId }) => memberId === first.memberId)];
-    if (seen.some(({ revision }, i) => revision < (seen[i - 1]?.revision ?? 0n)))
+    if (seen.some(({ revision }, i) => revision < (seen[i - 1]?.revision ?? 0n))) {
       return clustersOf(twins);
+    }
   }
 
   return undefined;

@@ -122,8 +122,10 @@ export async function countStorage(
   }
 
   const stored = [...counts.values()].sort((a, b) => b.objects - a.objects);
-  if (!owner && !isOpenShift && stored.every((each) => each.encryption === undefined))
+  if (!owner && !isOpenShift && stored.every((each) => each.encryption === undefined)) {
     return undefined;
+  }
+
   return { resource, isCustom, storageVersion, stored, notInStorageVersion, unreadable };
 }
 

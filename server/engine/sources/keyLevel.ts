@@ -54,8 +54,10 @@ async function readGrantedLevel(
     .filter(({ key }) => lacksRoot || !startsWithBytes(key, root))
     .slice(0, MAX_LEVEL_ENTRIES);
   const notes = [describeEtcdError(refusal)];
-  if (lacksRoot && startsWithBytes(root, parent))
+  if (lacksRoot && startsWithBytes(root, parent)) {
     notes.push(`Not checked: the storage root ${rawPrefixWord(root)} was refused.`);
+  }
+
   const entries = await sideBySide(grants, (grant) => countGranted(from, grant));
   return { entries: entries.flat(), keysLeft: 0, notes };
 }

@@ -43,8 +43,9 @@ function readerAtRevision(reader: EtcdReader, revision: bigint): EtcdReader {
       revision,
     }),
     async *rangeStream(request, options) {
-      for await (const chunk of reader.rangeStream(pin(request), options))
+      for await (const chunk of reader.rangeStream(pin(request), options)) {
         yield chunk.revision === undefined ? chunk : { ...chunk, revision };
+      }
     },
     watch: () => {
       throw new EtcdError({ code: 'other', message: NO_CHANGES, endpoint: currentEndpoint });

@@ -163,9 +163,14 @@ export function servedWorkText(plan: CostedPlan, cost: RequestCost): string {
 /** The answer for a range in a log. The log names neither the client nor the server's version. */
 export function loggedRangeText({ resource, logged, isOwn }: ExplainRequest): string {
   if (logged?.isKeysOnly) return 'This range has only keys, so it serves no list of objects.';
-  if (isOwn)
+
+  if (isOwn) {
     return 'The API server read this range for itself, as it does to fill its watch cache.';
-  if (!KNOWN_ROOTS.some((root) => resource.startsWith(root)))
+  }
+
+  if (!KNOWN_ROOTS.some((root) => resource.startsWith(root))) {
     return "This range is outside of Kubernetes' usual keys. An API server with another --etcd-prefix, or another client of etcd, sent it.";
+  }
+
   return 'The API server reads such a range to fill its watch cache, or for a list that the cache does not serve: of Events, a later page before Kubernetes 1.34, or one without resourceVersion before 1.31.';
 }

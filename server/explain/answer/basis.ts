@@ -48,8 +48,9 @@ function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateB
   if (count === undefined) return { known: {}, text: '' };
 
   // Metrics lag, so objects may have been created since they counted none.
-  if (count.keys === 0 && ['context', 'scrape'].includes(count.origin.kind))
+  if (count.keys === 0 && ['context', 'scrape'].includes(count.origin.kind)) {
     return { known: {}, text: '' };
+  }
 
   const known = knownFromCounts(stored, name, asked.namespace);
   const sized = known.bytesPerKey ? ` of about ${bytesText(known.bytesPerKey.likely)}` : '';
@@ -78,8 +79,10 @@ function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): stri
   }
 
   const sample = `${count} and a sample of ${thousands(source.objects)}`;
-  if (source.unreadable > 0)
+  if (source.unreadable > 0) {
     return `${sample}, of which ${thousands(source.unreadable)} cannot be read`;
+  }
+
   if (source.objects < keys) return sample;
 
   // At one revision, a read of all objects would have placed the matches.

@@ -22,8 +22,9 @@ export function whyNoResource(word: string): string | undefined {
   if (isKeyPrefix(word) || isNotStored(word)) return undefined;
 
   const name = word.trim().toLowerCase();
-  if (BOOTSTRAP_TOKEN.test(name))
+  if (BOOTSTRAP_TOKEN.test(name)) {
     return 'This looks like a bootstrap token, not a resource. It is a credential, so it is not shown.';
+  }
 
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) {
     return `"${excerpt(maskMessage(word))}" is not a resource: a name has only letters, digits, - and dots`;
@@ -41,10 +42,14 @@ type ListedName = Pick<ExplainRequest, 'resource' | 'servedBy' | 'definitionErro
 /** Says that the API server computes a resource, or asks another server. Undefined for a resource that etcd can store. */
 export function whyNotStored(list: ListedName): string | undefined {
   const { resource, servedBy, definitionError } = list;
-  if (definitionError !== undefined)
+  if (definitionError !== undefined) {
     return `Another server probably answers ${excerpt(resource)}, since discovery shows no storage version for it. It could also be a custom resource, but reading its CRD failed: ${definitionError}`;
-  if (isKeyPrefix(resource) || !(servedBy === 'otherServer' || isNotStored(resource)))
+  }
+
+  if (isKeyPrefix(resource) || !(servedBy === 'otherServer' || isNotStored(resource))) {
     return undefined;
+  }
+
   return `The API server does not read ${excerpt(resource)} from etcd: it computes them, or asks another server.`;
 }
 

@@ -26,8 +26,10 @@ function wayText(plans: Plans | undefined): string {
 
   const { likely, otherwise } = plans;
   const { way, laterWay = way } = likely;
-  if (otherwise && otherwise.plan.way !== way)
+  if (otherwise && otherwise.plan.way !== way) {
     return 'uses its watch cache if that still has the revision, and otherwise etcd';
+  }
+
   if (way !== 'watchCache') return 'reads etcd';
   if (otherwise) return 'uses its watch cache, for later pages if that still has the revision';
 

@@ -56,7 +56,9 @@ function matchesOf(rate: string, { matchRate, clustered }: GivenCost): Matches |
   if (rate === '') return { kind: 'unknown' };
 
   const share = parseShare(rate);
-  if (share === undefined)
+  if (share === undefined) {
     return `"${excerpt(matchRate)}" is not a match rate, such as 1% or 0.01.`;
+  }
+
   return { kind: 'share', share: exactly(share), clustered };
 }

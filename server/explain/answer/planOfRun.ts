@@ -52,8 +52,10 @@ export async function serverOfOwnRun(
 
   // Our run has counted the keys of the wrong etcd.
   const message = otherEtcdOf(asked, facts);
-  if (message !== undefined)
+  if (message !== undefined) {
     return serverWithout(facts, { is: 'unknown', why: 'otherEtcd', message });
+  }
+
   if (run === undefined) return yourServer(asked, facts, { known: {} });
 
   const { keys, ends, showsMatches, pages, newestRevision } = run.pageEnds;
@@ -109,15 +111,17 @@ export function lanesOfServedRun(
   const { total, lists } = run;
   const asked = askedOf(list, total.requests);
   const message = whyNotStored(asked);
-  if (message !== undefined)
+  if (message !== undefined) {
     return { yours: serverWithout(facts, { is: 'unknown', why: 'otherServer', message }) };
+  }
 
   const seen = seenThroughServer(asked, run);
 
   // Tokens that are not etcd's suggest an aggregated API, for which the defaults do not hold.
   const isForeign = seen.uncounted?.why === 'otherStorage' && requestedResourceOf(asked).isCustom;
-  if (isForeign && servedByCounters(total.counts) === undefined)
+  if (isForeign && servedByCounters(total.counts) === undefined) {
     return { yours: serverWithout(facts, { is: 'unknown', why: 'otherStorage' }) };
+  }
 
   const yours = yourServer(asked, facts, seen);
   const pages = joinEtcdPages(lists.map(({ workedOut }) => workedOut))?.pages ?? [];
@@ -140,8 +144,10 @@ function seenThroughServer(asked: ExplainRequest, { total, lists }: ServedRun): 
   // A list with `resourceVersion=0` has no pages. Without a selector, its rows are all of its range.
   const isWholeRange = why === 'anyRevision' && total.continue === '' && !isFiltered;
   if (isWholeRange) return { ...shown, known: known(total.returned) };
-  if (why !== undefined)
+
+  if (why !== undefined) {
     return { ...shown, known: {}, uncounted: { why, ...(message && { message }) } };
+  }
 
   const keys = lists[0]?.workedOut.etcd?.keys ?? 0;
   const ends = pageEndsOf(lists, Number(asked.limit));
@@ -176,8 +182,10 @@ function pageEndsOf(lists: readonly ServedList[], limit: number): Checkpoint[] {
   for (const { workedOut, returned } of lists) {
     const { keys, matched } = ends.at(-1) ?? { keys: 0, matched: 0 };
     const { firstPageKeys, etcd } = workedOut;
-    if (firstPageKeys !== undefined)
+    if (firstPageKeys !== undefined) {
       ends.push({ keys: keys + firstPageKeys, matched: matched + limit });
+    }
+
     ends.push({ keys: keys + (etcd?.evaluated ?? 0), matched: matched + returned });
   }
 

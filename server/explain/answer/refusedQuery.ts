@@ -33,8 +33,10 @@ export function refusedQuery(
   facts: ServerFacts,
 ): Explanation | undefined {
   const [only] = errors.length === 1 ? errors : [];
-  if (only?.reason === 'countOnly')
+  if (only?.reason === 'countOnly') {
     return notAList('COUNT of etcd keys', 'etcdCount', only.message);
+  }
+
   if (only?.reason === 'notStored') return notAList(cellText(line), 'otherServer', only.message);
 
   const refusals = errors.filter(({ code }) => !NO_REQUEST.has(code));

@@ -49,8 +49,9 @@ export function servingText(
 
   // If a recent write decides, `laterWay` is only a guess from the resource's name.
   const isGuessed = otherwise !== undefined && dropsSnapshots(facts.version);
-  if (laterWay === way && !isGuessed)
+  if (laterWay === way && !isGuessed) {
     return `${fromCache}${byDefault}${work}.${otherwise ? ` ${LATER_PAGES}.` : ''}`;
+  }
 
   const later = otherwise ? `. ${LATER_PAGES}` : ', and reads later pages from etcd';
   return `${who} answers the first page from its watch cache${byDefault}${later}${work}.`;

@@ -122,7 +122,7 @@ export function summarize(subject: Subject): Summary {
     .filter(Boolean)
     .join(' ');
   const costs = costLines(plan, cost, sent?.bytes);
-  if (isLoggedRange(asked))
+  if (isLoggedRange(asked)) {
     return {
       ...plain,
       answer: loggedRangeText(asked),
@@ -130,6 +130,7 @@ export function summarize(subject: Subject): Summary {
       cost,
       basis: basisText(text, costs, false),
     };
+  }
 
   // Figures and advice would be for a request that nobody sent.
   if (isOpen) return { ...plain, answer, costs, cost: undefined, ...summarizeTrace(asked, facts) };

@@ -150,8 +150,10 @@ function predictedLane(asked: ExplainRequest, facts: ServerFacts, seen: Seen): L
 
 /** One lane for two that differ at most in their scans. Undefined if etcd sends other keys. */
 function joined(a: OneLane, b: Lane): OneLane | undefined {
-  if (a.is === 'unknown' && b.is === 'unknown')
+  if (a.is === 'unknown' && b.is === 'unknown') {
     return a.servedBy === b.servedBy && a.why === b.why ? a : undefined;
+  }
+
   if (!isKnown(a) || !isKnown(b) || a.work.servedBy !== b.work.servedBy) return undefined;
 
   const { servedBy, keys, requests, scanned } = a.work;

@@ -184,8 +184,9 @@ class Comparing<T> {
     return runWay(list, way, this.first?.end.revision ?? null, {
       signal,
       onItems: (items) => {
-        for (const { key, modRevision, object } of items)
+        for (const { key, modRevision, object } of items) {
           take({ key, modRevision, value: valueOf(object) });
+        }
       },
       onRequest: (record, state) => place && this.hooks.onRequest?.(place, record, state),
     });

@@ -115,8 +115,9 @@ function verdictText({ ways }: Comparison, subject: ComparedSubject, isFinished:
   const same = `All ${done.length} ways returned the same ${counted(first.returned, 'object')} on ${subject.source}`;
   const fewest = Math.min(...done.map(({ requests }) => requests));
   const doubling = done.find(({ way }) => way === 'pages');
-  if (fewest === doubling?.requests)
+  if (fewest === doubling?.requests) {
     return `${same}, and none beat the ${counted(fewest, 'request')} of doubling pages.${drawbacksText([doubling], done)}`;
+  }
 
   const winners = done.filter(({ requests }) => requests === fewest);
   const names = new Intl.ListFormat('en').format(

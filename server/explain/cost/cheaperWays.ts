@@ -71,7 +71,7 @@ function waysBySaving({ plan, cost }: Baseline): FindWay[] {
   const fewerRows = plan.isFiltered ? [inNamespace, byIndex] : [byIndex, inNamespace];
 
   // Here version 0 saves only one small request for etcd's revision.
-  if (!readsEtcd(plan) && plan.laterWay === undefined)
+  if (!readsEtcd(plan) && plan.laterWay === undefined) {
     return [
       watchFromVersion,
       largerPages,
@@ -80,6 +80,7 @@ function waysBySaving({ plan, cost }: Baseline): FindWay[] {
       ...formats,
       resourceVersion0,
     ];
+  }
 
   const lessWork = readsEtcd(plan)
     ? [resourceVersion0, inNamedNamespace, largerPages, largerEtcdPages, ...fewerRows, inPages]
@@ -244,8 +245,10 @@ const largerPages: FindWay = (from) => inOnePage(from) ?? fewerPages(from);
 function inOnePage({ plan, known }: Baseline): CheaperWay | undefined {
   const { asked, facts, limit } = plan;
   const asksIfAnyExists = plan.kind === 'list' && limit === 1;
-  if (plan.way !== 'watchCache' || asked.from.kind !== 'beginning' || asksIfAnyExists)
+  if (plan.way !== 'watchCache' || asked.from.kind !== 'beginning' || asksIfAnyExists) {
     return undefined;
+  }
+
   if (!mayRaiseLimit(limit, bytesPerMatch(plan, known))) return undefined;
 
   const walk = { ...asked, toEnd: true };
@@ -278,8 +281,9 @@ function fewerPages({ plan, known }: Baseline): CheaperWay | undefined {
   const asked = isOnePage ? { ...plan.asked, toEnd: true } : plan.asked;
   const before = estimateCost(asked, facts, known);
   const bytesPerObject = bytesPerMatch(plan, known);
-  if (!needsLargerPages({ pages: before.requests?.low ?? 0, limit, bytesPerObject }))
+  if (!needsLargerPages({ pages: before.requests?.low ?? 0, limit, bytesPerObject })) {
     return undefined;
+  }
 
   const cost = estimateCost({ ...asked, limit: BigInt(ADVISED_LIMIT) }, facts, known);
   const requests = saved(before.requests, cost.requests);

@@ -123,8 +123,11 @@ function matchesOfShard(
   shard?: number,
 ): Matches {
   if (shard === undefined) return { kind: 'unknown' };
-  if (!hasSelector(list.predicate))
+
+  if (!hasSelector(list.predicate)) {
     return { kind: 'share', share: exactly(shard), clustered: false };
+  }
+
   if (matches?.kind !== 'share' && matches?.kind !== 'known') return { kind: 'unknown' };
 
   const { likely, low, high } =

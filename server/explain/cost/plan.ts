@@ -211,8 +211,9 @@ export function snapshotBranch({ end }: Trail): ServingBranch | undefined {
  */
 function indexedField({ list }: Base): string | undefined {
   const { asked, resource, predicate, narrowed } = list;
-  if (!narrowed.recursive || readsEarlierState(asked, asked.from.kind !== 'beginning'))
+  if (!narrowed.recursive || readsEarlierState(asked, asked.from.kind !== 'beginning')) {
     return undefined;
+  }
 
   return indexedFields(resource).find(
     (field) => predicate.field?.requiresExactMatch(field) !== undefined,

@@ -53,21 +53,26 @@ function wantedText(
     return `NotOlderThan ${version}: the list accepts that revision or a newer one${by}.`;
   }
 
-  if (resourceVersionMatch === 'Exact')
+  if (resourceVersionMatch === 'Exact') {
     return `Exact ${version}: the list needs exactly that revision.`;
+  }
 
   if (from.kind !== 'beginning') {
-    if (revision > 0n)
+    if (revision > 0n) {
       return `The continue token pins the list to ${revisionWords(asked, revision)}.`;
+    }
 
     const what = gates.ListFromCacheSnapshot ? 'makes it a consistent read' : 'goes to etcd';
     return `The continue token carries revision -1, the latest, which ${what}.`;
   }
 
-  if (resourceVersion === '')
+  if (resourceVersion === '') {
     return 'No resourceVersion: a consistent read, which has to show what etcd holds now.';
-  if (resourceVersion === '0')
+  }
+
+  if (resourceVersion === '0') {
     return 'resourceVersion 0: the list accepts any revision, however old, and the cache serves it.';
+  }
 
   return predicate.limit > 0n
     ? `resourceVersion ${version} with a limit of ${predicate.limit} and no match: exactly that revision.`

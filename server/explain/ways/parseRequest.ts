@@ -86,8 +86,9 @@ function unknownResource(word: string): ListedResource {
 
 export function parseRequest(asked: ExplainRequest): ParseResult {
   const { resource: word, named } = asked;
-  if (!isKeyPrefix(word))
+  if (!isKeyPrefix(word)) {
     return parseList(named ? asGet(asked) : asked, requestedResourceOf(asked));
+  }
 
   // A key prefix includes the storage root, and its selectable fields are unknown.
   const path = word.replace(/\/+$/, '');

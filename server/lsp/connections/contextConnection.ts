@@ -199,8 +199,10 @@ export class ContextConnection extends OpenConnection {
       this.outage = undefined;
     }
 
-    if (this.outage !== undefined)
+    if (this.outage !== undefined) {
       this.retryTimer = setTimeout(() => void this.checkUnasked('probe'), RETRY_MS).unref();
+    }
+
     this.onChange();
     return previous !== undefined && this.outage === undefined;
   }

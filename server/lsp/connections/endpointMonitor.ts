@@ -142,8 +142,10 @@ export class EndpointMonitor {
     this.lastHeader = header;
 
     // If etcd denied its status, the first reply with IDs supplies them.
-    if (header?.clusterId && this.identity && this.identity.clusterId === undefined)
+    if (header?.clusterId && this.identity && this.identity.clusterId === undefined) {
       this.identity = { ...this.identity, ...header };
+    }
+
     const { identity } = this;
 
     // kine and etcd's gRPC proxy send headers without IDs.

@@ -51,13 +51,15 @@ export class AnalysisCache {
       checked?.indexVersion !== indexVersion ||
       checked.rendered !== rendered ||
       checked.cluster !== cluster
-    )
+    ) {
       checked = {
         indexVersion,
         rendered,
         cluster,
         result: this.check(result.value, place, rendered, view),
       };
+    }
+
     cached.checked = checked;
     return { answered: true, value: await checked.result };
   }
@@ -68,14 +70,18 @@ export class AnalysisCache {
   ): Promise<readonly [CachedAnalysis, AnalysisResult, IndexedPath?]> {
     const { uri, version } = document;
     let cached = this.byUri.get(uri);
-    if (cached?.version !== version)
+    if (cached?.version !== version) {
       cached = { version, result: this.worker.request(document, 'analyze', null) };
+    }
+
     this.byUri.set(uri, cached);
     let result = await cached.result;
 
     // Without selectors, nothing in the document is counted on the open connection.
-    if (result.answered && isStoredObjectUri(uri))
+    if (result.answered && isStoredObjectUri(uri)) {
       result = { ...result, value: { ...result.value, selectors: [] } };
+    }
+
     if (!result.answered || this.byUri.get(uri) !== cached) return [cached, result];
 
     cached.place ??= this.objects.setOpen(uri, result.value.summary, document.getText());

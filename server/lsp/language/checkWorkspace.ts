@@ -57,8 +57,9 @@ async function checkWorkspace(
     // Null means that Helm is turned off, and undefined that the chart was checked.
     const failure = result === undefined ? null : result.failure;
     if (failure !== undefined) failedCharts.push({ path, failure });
-    for (const [file, { note, hiddenSelectors }] of result?.templates ?? [])
+    for (const [file, { note, hiddenSelectors }] of result?.templates ?? []) {
       if (note !== undefined || hiddenSelectors > 0) skipped.add(file);
+    }
   }
 
   signal.throwIfAborted();

@@ -141,8 +141,9 @@ export class ClosedProblems {
         const found = isWanted ? await this.check(path) : [];
 
         // The result is outdated if the file was opened or changed during the check.
-        if (!this.open.has(path) && !this.outdated.has(path) && !changed.has(path))
+        if (!this.open.has(path) && !this.outdated.has(path) && !changed.has(path)) {
           this.show(path, found);
+        }
       } catch (error) {
         port.console.error(`Cannot check ${path}: ${String(error)}`);
       }

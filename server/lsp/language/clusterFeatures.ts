@@ -91,8 +91,10 @@ export function clusterNote(cluster: OpenCluster, uri: string): string | undefin
     .filter(({ namespace }) => names.has(namespace))
     .filter((gap) => objects.some((object) => mayAffect(gap, object, changesLabels)));
   const [unread] = unreadLines(gaps);
-  if (gaps.some(({ reason }) => reason === 'skipped'))
+  if (gaps.some(({ reason }) => reason === 'skipped')) {
     return `${unread}. No other kinds were tried there, except Pods. ${ASK_AGAIN}`;
+  }
+
   if (gaps.some(({ reason }) => reason === 'forbidden')) return `${unread}. ${ASK_AGAIN}`;
   if (unread !== undefined) return unread;
   if (cluster.store.isReadingFor(uri)) return undefined;

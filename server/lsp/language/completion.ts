@@ -79,8 +79,9 @@ export async function complete(
   if (!answer.answered) return askAgain;
 
   const context: ManifestCompletionContext | undefined = answer.value;
-  if (context === undefined || (context.isInSchema === true && parts.schemaCompletes()))
+  if (context === undefined || (context.isInSchema === true && parts.schemaCompletes())) {
     return none;
+  }
 
   const [isRead, names] = await Promise.all([
     !usesWorkspace(context) || waitForWorkspace(parts.readWorkspace),
@@ -334,8 +335,9 @@ export async function storedNames(
 
     // A sample of metadata cannot help with other fields, so do not wait for one.
     const isSampleUseless = !wantsLabels(context) && !isMetadataValue && stored.isMetadataOnly;
-    if (isSampleUseless)
+    if (isSampleUseless) {
       return { ...NOTHING_STORED, index: stored.index(target.resource, target.namespace) };
+    }
 
     const index = await stored.whenReady(target.resource, target.namespace, signal, WAIT_MS);
     const read = stored.state(target.resource, target.namespace);

@@ -223,8 +223,10 @@ export class DocumentWorker {
     const { customResources, workspaceResources, context } = this;
     if (context !== undefined) thread.send({ kind: 'context', context });
     if (customResources.length > 0) thread.send({ kind: 'resources', customResources });
-    if (workspaceResources.length > 0)
+    if (workspaceResources.length > 0) {
       thread.send({ kind: 'workspaceResources', customResources: workspaceResources });
+    }
+
     return thread;
   }
 

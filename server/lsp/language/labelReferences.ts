@@ -172,8 +172,9 @@ async function filesIn(parts: ReferenceParts, { index }: IndexedPath): Promise<F
   for (const document of parts.documents.all()) {
     const result = await parts.analyses.get(document);
     const place = parts.analyses.placeOf(document.uri);
-    if (result.answered && place?.index === index)
+    if (result.answered && place?.index === index) {
       files.set(place.path, { text: document.getText(), analysis: result.value });
+    }
   }
 
   return files;

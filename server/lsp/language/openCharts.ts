@@ -194,8 +194,9 @@ export class OpenCharts {
     if (refusal !== undefined) return failedChart(refusal);
 
     const folders = await this.parts.folders();
-    if (!folders.some((folder) => isBelow(folder, chart)))
+    if (!folders.some((folder) => isBelow(folder, chart))) {
       return failedChart(`${join(chart, 'Chart.yaml')} is outside the folders of this workspace`);
+    }
 
     const setups = await this.parts.projects.files();
     if (setups.inFolder(chart) === 'excluded') return { templates: new Map() };

@@ -99,9 +99,11 @@ export class OpenCluster {
 
   /** Call it after a render. Only a template's first causes a read: later ones follow edits. */
   rendered(): void {
-    for (const uri of this.unrendered)
-      if (this.charts.applied.has(localPath(uri) ?? '') && this.unrendered.delete(uri))
+    for (const uri of this.unrendered) {
+      if (this.charts.applied.has(localPath(uri) ?? '') && this.unrendered.delete(uri)) {
         void this.read(uri);
+      }
+    }
   }
 
   close(uri: string): void {
@@ -121,8 +123,10 @@ export class OpenCluster {
       this.latest?.version !== version ||
       this.latest.view.stored !== stored ||
       this.latest.rendered !== rendered
-    )
+    ) {
       this.latest = { version, rendered, view: new ClusterView(stored, this.filesFor(stored)) };
+    }
+
     return this.latest.view;
   }
 
@@ -145,8 +149,10 @@ export class OpenCluster {
     const open = [...this.paths].flatMap((path) => index.summaryOf(path)?.objects ?? []);
     const groups = new Set([index.get('operator', 'all'), index.get('namespaces', 'all')]);
     for (const kind of SERVER_KINDS.keys()) groups.add(index.get('kind', kind));
-    for (const { role, name = '' } of [...open, ...stored.objects])
+    for (const { role, name = '' } of [...open, ...stored.objects]) {
       groups.add(index.get(role, 'named', nameStem(name)));
+    }
+
     const paths = new Set(this.paths);
     for (const group of groups) for (const { path } of group) paths.add(path);
     return paths;

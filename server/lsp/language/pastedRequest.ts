@@ -35,8 +35,9 @@ function pasted(
   if (kubeconfig !== undefined) return { problem: OTHER_KUBECONFIG };
 
   const { name } = appliedFilters(query).find(({ placeholder }) => placeholder === '') ?? {};
-  if (name)
+  if (name) {
     return { problem: `The panel has no field for ${name}: run this list in an .etcdlist file.` };
+  }
 
   return {
     query,

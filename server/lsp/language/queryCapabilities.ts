@@ -43,8 +43,9 @@ export function queryCapabilities(
   client: ClientCapabilities | undefined,
   connection: Pick<Connection, 'client'>,
 ): QueryCapabilities {
-  if (!registersDynamically(client))
+  if (!registersDynamically(client)) {
     return { initial: staticCapabilities, register: () => undefined };
+  }
 
   return {
     initial: {},

@@ -59,8 +59,10 @@ export async function hoverSelector(
   const rendered = renderedHover(template, offset, localPath(uri) ?? '');
   if (rendered && !selector?.isComplete) return hoverAt(document, rendered.span, rendered.value);
   if (selector === undefined) return null;
-  if (isStoredObjectUri(uri))
+
+  if (isStoredObjectUri(uri)) {
     return hoverAt(document, selector.span, selectorHover(selector, undefined));
+  }
 
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
   const { namespace } = selector.target;

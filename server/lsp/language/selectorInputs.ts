@@ -199,8 +199,10 @@ async function completeSelector(
     ...edit.span,
   }));
   const [first] = items;
-  if (first && completeKey(items, context, text) === first)
+  if (first && completeKey(items, context, text) === first) {
     items[0] = { ...first, isPreselected: true };
+  }
+
   return { items, isReading: !isRead || names.isReading === true, note: names.note };
 }
 

@@ -235,8 +235,10 @@ async function searchWorkspace(
 /** Checks again whatever depends on the known CRDs: open documents, field selectors and query files. */
 function recheckCustomResources({ analyses, closed, objects, diagnostics }: Checkers): void {
   analyses.clear();
-  for (const [path, { text }] of closed.saved)
+  for (const [path, { text }] of closed.saved) {
     if (HAS_FIELD_SELECTOR.test(text) || path.includes('.etcdlist')) objects.readAgain?.(path);
+  }
+
   diagnostics.refresh();
 }
 

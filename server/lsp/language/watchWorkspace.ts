@@ -79,8 +79,10 @@ export async function watchWorkspace(
     charts.refresh(paths);
 
     // The search skips these, but a patch may have any name, and be in any folder.
-    for (const path of paths)
+    for (const path of paths) {
       if (!hasManifestExtension(path) || !files.isSearched(path)) objects.setSaved(path, undefined);
+    }
+
     void readAgain(paths);
   };
 

@@ -139,8 +139,9 @@ function kubectlCommand(parts: CommandParts, rawPath?: string): string {
 
 function getArgs({ query, target, follow }: CommandParts, word: Quote): string[] {
   const name = queriedObjectName(query);
-  if (name !== undefined)
+  if (name !== undefined) {
     return [word(target.name), word(name), ...namespaceFlag(query, target, word)];
+  }
 
   return [
     word(target.name),
@@ -185,15 +186,17 @@ function requestFlags({ query, target, follow }: CommandParts, word: Quote): str
 
 function queryFileBlock(parts: CommandParts): string {
   const lines = [`### ${selectionText(parts.query)}`];
-  if (parts.query.serveFrom !== undefined)
+  if (parts.query.serveFrom !== undefined) {
     lines.push('# The panel used its watch cache. A query file reads etcd.');
+  }
+
   const { connection } = parts;
   const flags = requestFlags(parts, fileWord);
 
   // `--context` alone would mean the context of that name in the default kubeconfig.
-  if (connection && 'context' in connection && connection.kubeconfig !== undefined)
+  if (connection && 'context' in connection && connection.kubeconfig !== undefined) {
     lines.push('# A query cannot name a kubeconfig, so this one runs on the open connection.');
-  else flags.push(...contextFlags(connection, fileWord));
+  } else flags.push(...contextFlags(connection, fileWord));
   lines.push(['list', fileWord(parts.target.name), ...flags].join(' '));
   return `${lines.join('\n')}\n`;
 }

@@ -232,9 +232,9 @@ async function list(
   const { workOutPages } = opened;
 
   // An API server hides its requests to etcd, so keep what `etcdList/etcdCost` needs to work them out.
-  if (workOutPages && isServed(total) && !failure)
+  if (workOutPages && isServed(total) && !failure) {
     running.costs.add(params, { connection, prepared, total, workOutPages });
-  else if (!failure) running.costs.addOwn(params, { connection, prepared, total, pageEnds });
+  } else if (!failure) running.costs.addOwn(params, { connection, prepared, total, pageEnds });
   if (failure && isEtcdFailure(failure)) deps.log.warn(`etcdList/list: ${failure.sentence}`);
   const { emptyRoot } = outcome;
 

@@ -211,11 +211,12 @@ export class ListEventSender {
 
     const delayMs = this.sentAt + BATCH_MS - this.clock.monotonic();
     if (delayMs <= 0 || this.isFull) this.flush();
-    else
+    else {
       this.timer ??= setTimeout(() => {
         this.timer = undefined;
         if (!this.isAhead) this.flush();
       }, delayMs);
+    }
   }
 
   private flush(): void {

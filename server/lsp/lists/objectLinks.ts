@@ -77,8 +77,9 @@ function readReference(value: JsonValue | undefined): Reference {
 }
 
 function podsLink(object: JsonObject, self: Reference): Link | undefined {
-  if (isNode(self.apiVersion, self.kind))
+  if (isNode(self.apiVersion, self.kind)) {
     return linkTo({ resource: 'pods', fieldSelector: field('spec.nodeName', self.name) });
+  }
 
   // A CronJob has no selector. Only the names of its Jobs lead to its Pods.
   if (isCronJob(self.apiVersion, self.kind)) {
@@ -94,21 +95,29 @@ function podsLink(object: JsonObject, self: Reference): Link | undefined {
   if (!rule) return undefined;
 
   const pods = selectedPods(object, rule);
-  if (pods === 'none')
+  if (pods === 'none') {
     return { whyNot: `${describe(self)} selects no Pods: its selector is missing or empty.` };
-  if (pods === 'unlistable')
+  }
+
+  if (pods === 'unlistable') {
     return { whyNot: `No single list returns the Pods of ${describe(self)}. Open it to see why.` };
+  }
+
   return linkTo({ resource: 'pods', ...pods });
 }
 
 function claimsLink(object: JsonObject, self: Reference, pods: Link | undefined): Link | undefined {
   if (self.kind !== 'StatefulSet' || !pods || !('query' in pods)) return undefined;
-  if (listAt(object, 'spec', 'volumeClaimTemplates').length === 0)
+
+  if (listAt(object, 'spec', 'volumeClaimTemplates').length === 0) {
     return { whyNot: `${describe(self)} has no volumeClaimTemplates.` };
+  }
 
   // The controller copies only the selector's `matchLabels` to each claim.
-  if (listAt(object, 'spec', 'selector', 'matchExpressions').length > 0)
+  if (listAt(object, 'spec', 'selector', 'matchExpressions').length > 0) {
     return { whyNot: `The selector of ${describe(self)} does not fit its PVCs.` };
+  }
+
   return linkTo({ ...pods.query, resource: 'persistentvolumeclaims' });
 }
 

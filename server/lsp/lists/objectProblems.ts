@@ -19,12 +19,15 @@ export function objectProblems(object: JsonObject): ObjectProblem[] {
   const status = valueAt(object, 'status');
   const phase = textAt(status, 'phase');
   const problems = finalizerProblems(object);
-  if (/^(?:Failed|Error|Degraded|Pending)$/.test(phase) && wordsOf(status) !== '')
+  if (/^(?:Failed|Error|Degraded|Pending)$/.test(phase) && wordsOf(status) !== '') {
     problems.push({ subject: phase, text: wordsOf(status) });
+  }
 
   // A Pod that has finished its work is not ready, and that is no problem.
-  if (phase !== 'Succeeded')
+  if (phase !== 'Succeeded') {
     problems.push(...containerProblems(status), ...conditionProblems(status));
+  }
+
   return problems.slice(0, MAX_PROBLEMS).map(({ subject, text }) => ({
     subject: plainText(subject),
     text: cellText(truncate(text.replaceAll(/\s+/g, ' '), MAX_CELL_LENGTH)),
@@ -52,8 +55,10 @@ function containerProblems(status: JsonValue | undefined): ObjectProblem[] {
     const waiting = wordsOf(valueAt(container, 'state', 'waiting'));
 
     // With this reason it only waits for an init container, which has its own line.
-    if (waiting !== '' && waiting !== 'PodInitializing')
+    if (waiting !== '' && waiting !== 'PodInitializing') {
       problems.push({ subject: `${name} is waiting`, text: waiting });
+    }
+
     const current = valueAt(container, 'state', 'terminated');
     const end = current ?? valueAt(container, 'lastState', 'terminated');
     const code = valueAt(end, 'exitCode');

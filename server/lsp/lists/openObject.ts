@@ -61,12 +61,14 @@ export function registerOpenObject(router: Router): void {
   router.handle('etcdList/openNamedObject', async (address, { signal, connection }) => {
     const { cluster, resource, namespace, name } = address;
     const { source } = connection;
-    if (connection.name !== cluster)
+    if (connection.name !== cluster) {
       throw badRequest(`This object is stored in ${cellText(cluster)}: connect to it first.`);
+    }
 
     // Both become part of a key or a URL path, and must not lead to another object.
-    if ([namespace, name].some((each) => /[/%]|^\.\.?$/.test(each)))
+    if ([namespace, name].some((each) => /[/%]|^\.\.?$/.test(each))) {
       throw new InvalidParamsError('"name" and "namespace" must be those of an object.');
+    }
 
     const target = await source.findTarget(
       { resource, namespace },
@@ -75,8 +77,9 @@ export function registerOpenObject(router: Router): void {
     const path = namespace === '' ? name : `${namespace}/${name}`;
     const key = Buffer.concat([keyPrefixOf(target), Buffer.from(path)]);
     const { stored } = await source.readObject({ resource, key, revision: 0n }, signal);
-    if (stored === undefined)
+    if (stored === undefined) {
       throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
+    }
 
     const object = renderObject(stored, { resource, reveal: false }, connection);
     return { ...object, ...historyKey(key, connection) };
@@ -144,8 +147,9 @@ function renderObject(
 
     // A part of a selector would select too many Pods.
     const links = damage === undefined && { links: objectLinks(value) };
-    if (params.summaryOnly)
+    if (params.summaryOnly) {
       return { title, text: '', warning: '', masked, ...links, problems: objectProblems(value) };
+    }
 
     const shown = withoutManagedFields(value);
     const text = yamlText(shown, 'kubectl');

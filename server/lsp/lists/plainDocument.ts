@@ -9,8 +9,9 @@ const MAX_INDENTED_LENGTH = 20_000;
 /** Shows a value that is no Kubernetes object as text or JSON. Undefined for a binary or encrypted value. */
 export function plainDocument(name: string, value: Uint8Array): OpenedObject | undefined {
   const text = utf8Strict(value);
-  if (text === undefined || text.includes('\0') || detectEncoding(value).kind === 'encrypted')
+  if (text === undefined || text.includes('\0') || detectEncoding(value).kind === 'encrypted') {
     return undefined;
+  }
 
   const json = indentedJson(text);
   return {

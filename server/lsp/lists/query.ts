@@ -31,8 +31,9 @@ export function pageQuery({ query, position }: Pick<ListParams, 'query' | 'posit
 /** The name in a query for one object; undefined once the user has changed its selectors. */
 export function queriedObjectName(query: ListQuery): string | undefined {
   const [, text] = /^metadata\.name=([^=,]*)$/.exec(query.fieldSelector) ?? [];
-  if (query.named !== true || activeFilters(query).length > 1 || text === undefined)
+  if (query.named !== true || activeFilters(query).length > 1 || text === undefined) {
     return undefined;
+  }
 
   const name = unescapeFieldValue(text);
   return typeof name === 'string' ? name : undefined;

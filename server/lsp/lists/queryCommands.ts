@@ -15,14 +15,17 @@ export function registerQueryCommands(router: Router, holder: ConnectionHolder):
     const { follow = false, cluster, usesContextNamespace, ...query } = params;
     const target = await findQueryTarget(query, connection, signal);
     if (!cluster) await connection?.requireSameCluster?.();
-    if (!cluster || !usesContextNamespace || !target.namespaced)
+    if (!cluster || !usesContextNamespace || !target.namespaced) {
       return commandsFor(query, target, connection, follow, cluster);
+    }
 
     // We never open a kubeconfig whose path comes from the workspace.
     const mayRead = holder.isTrusted && cluster.kubeconfig === undefined;
     const namespace = mayRead ? await readNamespace(cluster.context, signal) : undefined;
-    if (namespace === undefined)
+    if (namespace === undefined) {
       return withoutNamespace({ query, target, connection: cluster, follow });
+    }
+
     return commandsFor({ ...query, namespace }, target, connection, follow, cluster);
   });
 }

@@ -44,10 +44,12 @@ export async function recoveryDocument(
   const full = comments(findingLines(recovery, { ...advice, verbose: true }));
   const details = full === comments(findingLines(recovery, advice)) ? '' : full;
   const notes: string[] = [];
-  if (search.deletedEarlier.length > 0)
+  if (search.deletedEarlier.length > 0) {
     notes.push(
       'For earlier deletions, use "Show deleted objects", or etcd-list recover --revision.',
     );
+  }
+
   if (details !== '') notes.push('The comments at the end name every object and edit.');
   const gap = search.gaps.find((each) => each.kind === 'unsearched');
   const unsearched = gap?.unsearched ?? search.unsearchedEarlier;

@@ -49,12 +49,14 @@ export function selectedPods(object: JsonObject, rule: SelectorRule): SelectedPo
     if (meaning !== 'all') return 'none';
 
     // An Istio policy may name a gateway in place of a selector.
-    if (['spec.targetRef', 'spec.targetRefs'].some((path) => printedValueAt(object, path)))
+    if (['spec.targetRef', 'spec.targetRefs'].some((path) => printedValueAt(object, path))) {
       return 'unlistable';
+    }
   }
 
-  if (rule.options.isCilium && selector && keysOf(selector).some((key) => CILIUM_KEY.test(key)))
+  if (rule.options.isCilium && selector && keysOf(selector).some((key) => CILIUM_KEY.test(key))) {
     return 'unlistable';
+  }
 
   const [namespace = '', ...others] = selectedNamespaces(object, rule);
   return others.length > 0 ? 'unlistable' : { namespace, labelSelector };

@@ -89,8 +89,10 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 function unread(name: string, error: unknown): FailureError {
   const shown = plainMessage(name);
   if (error instanceof ScrapeError) return badRequest(`${shown} is not read: ${error.message}.`);
-  if (error instanceof GzipError || error instanceof UnpackLimitError)
+
+  if (error instanceof GzipError || error instanceof UnpackLimitError) {
     return badRequest(`${shown} cannot be read: ${error.message}.`);
+  }
 
   const code = (error as NodeJS.ErrnoException | null)?.code ?? 'the reason is not known';
   return badRequest(`${shown} cannot be read: ${REASONS.get(code) ?? plainMessage(code)}.`);

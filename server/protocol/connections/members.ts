@@ -57,8 +57,10 @@ export function splitEvidence(split: readonly EndpointCluster[]): string {
   const ids = [...new Set(split.map(({ clusterId }) => clusterId))];
   const endpointsOf = (id: string | undefined): string =>
     split.flatMap(({ endpoint, clusterId }) => (clusterId === id ? endpoint : [])).join(', ');
-  if (ids.length === 1)
+  if (ids.length === 1) {
     return `${endpointsOf(ids[0])} have the same member ID, but different revisions`;
+  }
+
   return ids.map((id) => `${endpointsOf(id)} to ${id}`).join('; ');
 }
 

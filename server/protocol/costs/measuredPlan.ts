@@ -52,8 +52,9 @@ function ownLane(total: TotalEntry, bytes: number | undefined): Lane {
   if (total.servedBy === 'mixed') return { is: 'unknown', servedBy: 'both', why: 'mixed' };
 
   // The receipt's `fetched` includes what our watch cache scanned.
-  if (total.servedBy === 'watchcache')
+  if (total.servedBy === 'watchcache') {
     return { is: 'measured', work: { servedBy: 'cache', keys: 0, scanned: total.fetched } };
+  }
 
   const work = {
     servedBy: 'etcd',

@@ -67,11 +67,13 @@ function clusterServer({ server, basis, cases }: TypeOf<typeof Cluster>): YourSe
 function laneOf(stored: TypeOf<typeof Work>): KnownLane | UnknownLane {
   const { keys, scanned = 0, etcdRequests = 0, dependsOnRevision } = stored;
   if (keys === undefined || dependsOnRevision) return { is: 'unknown', why: 'notKept' };
-  if (keys === 0 && etcdRequests === 0)
+
+  if (keys === 0 && etcdRequests === 0) {
     return {
       is: 'exact',
       work: { servedBy: 'cache', keys, ...('scanned' in stored && { scanned }) },
     };
+  }
 
   const fromEtcd = { keys, ...(etcdRequests > 0 && { requests: etcdRequests }) };
   if (scanned === 0) return { is: 'exact', work: { servedBy: 'etcd', ...fromEtcd } };

@@ -128,8 +128,10 @@ function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]):
   const server = `Your API server${versions?.from ? ` ${versionsText(versions)}` : ''}`;
   const hasRun = queries.some(ownLane);
   const work = [];
-  if (has('KEYS'))
+  if (has('KEYS')) {
     work.push(has('REQUESTS') && !hasRun ? 'KEYS in REQUESTS to etcd' : 'KEYS from etcd');
+  }
+
   if (has('SCANNED')) work.push('SCANNED in its cache');
   const ofServer = note(server, work.join(', '));
 

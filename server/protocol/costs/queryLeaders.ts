@@ -37,8 +37,9 @@ export function queryCostLeaders(
   versionOption: string,
 ): LeadingLine[] {
   const servers = queries.flatMap(({ plan }) => plan?.yours ?? []);
-  if (servers.length === 0)
+  if (servers.length === 0) {
     return [...leaders(queries, ownLane), ...plain(notComparedLines(queries, ownLane))];
+  }
 
   const ranges = servers.map(({ lane }) => versionRangesOf(lane)).find((each) => each.length > 0);
   const { version = '', answersAs } = servers[0] ?? {};
@@ -62,8 +63,10 @@ function serverLines(
   versionOption: string,
 ): string[] {
   const server = servers[0]?.server ?? '';
-  if (hasCases && server === '')
+  if (hasCases && server === '') {
     return [`Your Kubernetes version is unknown: set ${versionOption}`];
+  }
+
   if (hasCases) return [`For ${server}; to choose one, set ${versionOption}`];
 
   const bases = new Set(servers.map(({ settings }) => BASES[settings]));

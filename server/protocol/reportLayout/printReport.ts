@@ -150,12 +150,15 @@ function tableLines(
   // A long name moves above the figures, and a long last text below them.
   const rowLines = (cells: readonly string[]): string[] => {
     const [name = '', ...figures] = cells;
-    if (textWidth(name) > (widths[0] ?? 0))
+    if (textWidth(name) > (widths[0] ?? 0)) {
       return [elideMiddle(name, width), ...rowLines(['', ...figures])];
+    }
 
     const before = cells.slice(0, -1);
-    if (!isTooLong(cells) || columns.at(-1)?.isNumber !== false || isTooLong(before))
+    if (!isTooLong(cells) || columns.at(-1)?.isNumber !== false || isTooLong(before)) {
       return [aligned(cells)];
+    }
+
     return [aligned(before), ...wrapText(cells.at(-1) ?? '', '    ', '    ', width)];
   };
 

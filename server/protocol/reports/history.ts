@@ -74,8 +74,11 @@ export interface History {
 export function fieldsText({ fields, unknown, binaryBytes }: FieldChange): string {
   if (unknown === 'compacted') return '(the state before is compacted)';
   if (unknown === 'unreadable') return '(encrypted or unreadable)';
-  if (binaryBytes !== undefined && fields?.length !== 0)
+
+  if (binaryBytes !== undefined && fields?.length !== 0) {
     return `(binary, ${bytesText(binaryBytes)})`;
+  }
+
   if (fields === undefined) return '';
 
   const named = cellText(fields.slice(0, MAX_NAMED_FIELDS).join(', ')) || '(same content)';

@@ -150,8 +150,10 @@ function transferDetails({ work: { requests, bytes, isStreamed, servedBy } }: Kn
   const details: string[] = [];
   if (servedBy === 'cache') return details;
 
-  if (requests !== undefined)
+  if (requests !== undefined) {
     details.push(amountOf(requests, nounFor(isStreamed ? 'stream' : 'request')));
+  }
+
   if (bytes !== undefined) details.push(sizeOf(bytes));
   return details;
 }
@@ -245,13 +247,16 @@ export function gotDetails({ got, state, ran }: CostPlan): string[] {
 
   const { pages, bytes, form, ms } = got;
   const details: string[] = [];
-  if (pages !== undefined && toFigure(pages).high > 1)
+  if (pages !== undefined && toFigure(pages).high > 1) {
     details.push(amountOf(pages, nounFor('page')));
+  }
 
   // kubectl gets a table too, but no client of this list would get only metadata.
   const measuredForm = form === 'metadata' ? ' of metadata' : '';
-  if (bytes !== undefined)
+  if (bytes !== undefined) {
     details.push(sizeOf(bytes) + (ran === 'neither' ? ' as JSON' : measuredForm));
+  }
+
   if (ms !== undefined) details.push(duration(ms));
   return details;
 }

@@ -49,8 +49,10 @@ export function yourSentence(plan: CostPlan, yours: YourServer): string {
 
 export function uncachedSentence(plan: CostPlan, lane: Lane): string {
   if (lane.is === 'eitherOr') return `Without a watch cache: ${casesText(plan, lane, WOULD)}.`;
-  if (plan.ran !== 'uncached')
+
+  if (plan.ran !== 'uncached') {
     return `A server without a watch cache ${workText(plan, lane, WOULD)}.`;
+  }
 
   const isLikeServer = servedByOf(lane) === 'etcd' && !plan.isDirect;
   const subject = isLikeServer ? 'This run, as a server without a watch cache,' : 'This run';
@@ -65,8 +67,11 @@ export function uncachedSentence(plan: CostPlan, lane: Lane): string {
 
 function unknownSentence({ why }: UnknownLane): string {
   if (why === 'pending') return 'What your API server reads is not known yet.';
-  if (why === 'unfinished')
+
+  if (why === 'unfinished') {
     return 'What your API server reads is unknown, since the list did not end.';
+  }
+
   if (why === 'refused') return 'Your API server refuses this request.';
   if (why === 'otherEtcd') return 'Your API server reads this resource from another etcd.';
   if (why === 'otherServer') return 'Your API server does not read this resource from etcd.';
@@ -105,8 +110,10 @@ function unknownKeysText(plan: CostPlan, { reads }: UnknownLane): string {
 }
 
 function whyEtcdText(plan: CostPlan, { whyEtcd }: YourServer): string {
-  if (whyEtcd === 'oldEtcd')
+  if (whyEtcd === 'oldEtcd') {
     return ', since etcd is too old for its watch cache to serve this list';
+  }
+
   if (whyEtcd !== 'noCache') return '';
   return `, since it has no watch cache for ${plan.kind?.many ?? 'this resource'}`;
 }
@@ -139,8 +146,11 @@ export function planLead({ yours }: CostPlan): string {
 
   const { version = '', answersAs, newestVersion, isVersionUnread } = yours;
   if (answersAs !== undefined) return nearestVersionText(version, answersAs);
-  if (newestVersion !== undefined)
+
+  if (newestVersion !== undefined) {
     return `Your API servers differ, from ${version} to ${newestVersion}. This answer is for the oldest.`;
+  }
+
   return isVersionUnread ? "The server's version could not be read." : '';
 }
 
@@ -172,8 +182,9 @@ function laneNote(plan: CostPlan): PlanNote | undefined {
   if (yours === undefined) return undefined;
 
   const { lane, settings } = yours;
-  if (yours.ignoresLimit)
+  if (yours.ignoresLimit) {
     return { text: 'With resourceVersion=0, its watch cache ignores the limit.' };
+  }
 
   if (yours.uncounted) return { text: whyNoPagesText(yours.uncounted) };
 
@@ -187,10 +198,15 @@ function laneNote(plan: CostPlan): PlanNote | undefined {
 
   const reason = lane.is === 'unknown' ? reasonText(lane) : '';
   if (reason !== '') return { text: reason };
-  if (yours.whyEtcd === 'oldEtcd')
+
+  if (yours.whyEtcd === 'oldEtcd') {
     return { text: 'Its watch cache serves such lists only with etcd 3.4.31, 3.5.13 or later.' };
-  if (yours.whyEtcd === 'unexpected')
+  }
+
+  if (yours.whyEtcd === 'unexpected') {
     return { text: 'Its watch cache may be off, or etcd older than 3.4.31 or 3.5.13.' };
+  }
+
   return undefined;
 }
 

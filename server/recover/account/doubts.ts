@@ -19,18 +19,24 @@ export function checks({ search }: Recovery, options: AccountOptions, list: List
     labelled('A Lost PVC does not bind again by itself. Do not delete it', list(lostClaims)),
     ...rivalVolumes.map((rival) => describeRival(rival, list)),
   ];
-  if (rivalVolumes.length > 0)
+  if (rivalVolumes.length > 0) {
     items.push(
       'Check which volume has your files: a PVC that was made again gets an empty disk, and create does not change a PVC that exists. Pause GitOps first (see docs/backups.md).',
     );
-  if (missed)
+  }
+
+  if (missed) {
     items.push(
       `Objects are missing, since they were deleted earlier: ${missed}. Without its old PVC, a workload gets an empty disk.`,
     );
-  for (const { root } of otherRoots)
+  }
+
+  for (const { root } of otherRoots) {
     items.push('Check what the second root holds:', {
       command: options.command(['resources', `--root=${root}`]),
     });
+  }
+
   if (search.otherDeletions) items.push(...describeOthers(search.otherDeletions, options, list));
   return items;
 }
@@ -61,8 +67,10 @@ function describeOthers(
     labelled('Also deleted in this namespace', list(rest)),
     ...printCommands([...needed, ...rest], options),
   ];
-  if (isPartial)
+  if (isPartial) {
     items.push("Skipped a long search for the namespace's other deletions. A snapshot shows them.");
+  }
+
   return items;
 }
 

@@ -81,15 +81,19 @@ function outsideScope(recovery: Recovery): string[] {
       `The keys of this namespace under a second root, ${root}: ${resources.join(', ')}`,
   );
   if (plan.isWholeNamespace) {
-    if (isBackupFromBefore(recovery))
+    if (isBackupFromBefore(recovery)) {
       lines.push('Objects and changes that are newer than the snapshot');
+    }
+
     return [...lines, 'Cluster-wide objects, such as ClusterRoles, their bindings and webhooks'];
   }
 
-  for (const name of search.deletedNamespaces.filter((each) => plan.podNamespaces.includes(each)))
+  for (const name of search.deletedNamespaces.filter((each) => plan.podNamespaces.includes(each))) {
     lines.push(
       `The Secrets, ConfigMaps and NetworkPolicies of the deleted namespace. They need "recover -n ${untrustedShellWord(name)}".`,
     );
+  }
+
   return lines;
 }
 
@@ -115,15 +119,19 @@ function earlierDeletions(
     labelled('Also earlier objects of the same name', list(rest.filter((each) => each.isReplaced))),
     describeAdvice(deletedEarlier),
   );
-  if (deletedEarlier.length > 0)
+  if (deletedEarlier.length > 0) {
     lines.push(
       'An earlier revision also undoes later changes, such as a new password, and lacks newer objects.',
     );
+  }
+
   if (lacksHistory) lines.push('Earlier deletions are unknown, since kine does not show them.');
 
   // The obstacles name a search that is a gap.
-  if (unsearchedEarlier && !gaps.some(({ kind }) => kind === 'unsearched'))
+  if (unsearchedEarlier && !gaps.some(({ kind }) => kind === 'unsearched')) {
     lines.push(`Earlier deletions are unknown. ${describeUnsearched(unsearchedEarlier, options)}`);
+  }
+
   return lines;
 }
 
@@ -173,27 +181,36 @@ export function obstacles({ search, plan }: Recovery, options: AccountOptions): 
   const lines = new Set<string>();
   if (isMissing('secret')) lines.add(`Secrets are left out. ${options.showSecrets}`);
   if (isMissing('encrypted')) lines.add(`Encrypted objects are left out. ${options.addKey}`);
-  if (isMissing('damaged', 'undecoded', 'unconverted'))
+  if (isMissing('damaged', 'undecoded', 'unconverted')) {
     lines.add(
       `Unreadable objects are left out. "${options.command(['get', 'RESOURCE', 'NAME', '-o', 'yaml'])}" shows what can be read of each.`,
     );
+  }
+
   for (const gap of search.gaps) {
     if ('name' in gap) lines.add(`The history lacks what was asked for. ${tryOlder}`);
     if (gap.kind === 'unsearched') lines.add(describeUnsearched(gap.unsearched, options));
-    if (gap.kind === 'noHistory')
+    if (gap.kind === 'noHistory') {
       lines.add('kine does not show deletions, so the file may lack objects. Use a backup.');
-    if (gap.kind === 'cut')
+    }
+
+    if (gap.kind === 'cut') {
       lines.add(
         `The file may lack objects: the search stopped at ${thousands(gap.cut.limit)} prefixes, and skipped ${counted(gap.cut.keys, 'key')} after ${gap.cut.after}. Recover their resources by name.`,
       );
-    if (gap.kind === 'damagedFile')
+    }
+
+    if (gap.kind === 'damagedFile') {
       lines.add('The snapshot is damaged, so objects may be missing or outdated. Try another one.');
+    }
   }
 
-  if (lines.size === 0)
+  if (lines.size === 0) {
     lines.add(
       plan.entries.length > 0 ? 'All objects are left out.' : `Nothing was found. ${tryOlder}`,
     );
+  }
+
   return [...lines];
 }
 

@@ -59,8 +59,10 @@ export function keepDisks(
   // With many namespaces, only the user knows which of them lost something.
   const isKnown = valid.length > 0 && valid.length <= MAX_NAMED;
   const items: Item[] = [];
-  if (userShell() === 'cmd')
+  if (userShell() === 'cmd') {
     items.push('Run this step in PowerShell, since cmd.exe has no $(...).');
+  }
+
   if (!isKnown) items.push('For NAMESPACE, write each namespace in which something was deleted.');
   const covered = isKnown ? valid : ['NAMESPACE'];
   items.push(...covered.map(retainNamespace));
@@ -146,9 +148,11 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
   let heading = 'Create the objects';
 
   // A workload or an operator that starts without its old claim gets an empty disk.
-  if (lacksNeeded(recovery.search) && workloads.length + needs.definitions.length > 0)
+  if (lacksNeeded(recovery.search) && workloads.length + needs.definitions.length > 0) {
     heading =
       'First recover what is "probably needed", unless you deleted it on purpose. Then create this file';
+  }
+
   if (revision) heading = 'Create this file only if you deleted the missing objects on purpose';
   if (volumes.length > 0) heading += '. AlreadyExists is normal for a volume that you kept';
   const namespaces = mayLoseDisks(recovery) ? namespacesOf(recovery, options) : [];
@@ -177,8 +181,9 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
   const others = namespaces.filter((name) => !printed.some((each) => each.name === name));
   const items = [kubectl('get', '-f', 'FILE', '--ignore-not-found', '-o', DELETION_COLUMNS)];
   if (others.length > 0) items.push(kubectl('get', ...operands('namespace', others)));
-  if (namespaces.length === 0)
+  if (namespaces.length === 0) {
     return { number: STEP.wait, heading: 'Wait until nothing has a DELETED time', items };
+  }
 
   return {
     number: STEP.wait,

@@ -33,8 +33,9 @@ export interface ChosenValue {
  * such as `service/web`. The caller escapes the text.
  */
 export function describeChosenValue({ field, value, isKept }: ChosenValue, object: string): string {
-  if (!isKept)
+  if (!isKept) {
     return `${object} had the ${field} ${value}. If you chose it yourself, set spec.${field} again.`;
+  }
 
   return field === 'nodeName'
     ? `${object} keeps its nodeName ${value}. That Node must exist. For any other Node, remove spec.nodeName.`

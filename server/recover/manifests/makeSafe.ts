@@ -171,8 +171,9 @@ function removeClusterIp(service: JsonObject): JsonObject {
 
 /** Removes `clusterIPs`, unless a client sent them or the Service is headless. */
 function removeAssignedClusterIps(service: JsonObject): JsonObject {
-  if (valueAt(service, 'spec', 'clusterIP') === 'None' || wasSent(service, 'clusterIPs'))
+  if (valueAt(service, 'spec', 'clusterIP') === 'None' || wasSent(service, 'clusterIPs')) {
     return service;
+  }
 
   // The cluster may have added a second address to the chosen one.
   return remove('spec', ['clusterIPs'])(service);

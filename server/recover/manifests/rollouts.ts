@@ -8,14 +8,17 @@ export function isPaused({ kind, value = {} }: FoundObject): boolean {
 }
 
 export function hasUnfinishedRollout({ kind, value = {} }: FoundObject): boolean {
-  if (kind === 'DaemonSet')
+  if (kind === 'DaemonSet') {
     return count(value, 'updatedNumberScheduled') < count(value, 'currentNumberScheduled');
+  }
 
   const hasOldPods = count(value, 'updatedReplicas') < count(value, 'replicas');
   if (kind === 'Deployment') return hasOldPods;
   if (kind !== 'StatefulSet') return false;
-  if (textAt(value, 'status', 'currentRevision') === textAt(value, 'status', 'updateRevision'))
+
+  if (textAt(value, 'status', 'currentRevision') === textAt(value, 'status', 'updateRevision')) {
     return false;
+  }
 
   // With OnDelete, `currentRevision` may stay behind after the last Pod is replaced.
   return hasOldPods || textAt(value, 'spec', 'updateStrategy', 'type') !== 'OnDelete';

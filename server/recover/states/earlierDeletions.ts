@@ -28,13 +28,16 @@ export async function findEarlierDeletions(
 
     // A found object of the same name covers this deletion, unless it is a newer claim or
     // Namespace: that lacks the old data.
-    if (namesake && (!WITH_DATA.includes(name.resource) || namesake.revision < write.revision))
+    if (namesake && (!WITH_DATA.includes(name.resource) || namesake.revision < write.revision)) {
       continue;
+    }
 
     const kv = write.before();
     if (kv === undefined) continue;
-    if (whyLeftOut({ ...name, ...finder.read(kv), reason: 'resource', revision: write.revision }))
+
+    if (whyLeftOut({ ...name, ...finder.read(kv), reason: 'resource', revision: write.revision })) {
       continue;
+    }
 
     const volume = name.resource === CLAIMS ? textAt(finder.peek(kv), 'spec', 'volumeName') : '';
 

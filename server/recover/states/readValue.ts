@@ -35,8 +35,14 @@ export function readValue(
     if (undecoded === 'unknown') return { ...known, value: undefined, unreadable: 'undecoded' };
 
     const version = textAt(value, 'apiVersion');
-    if (resource?.custom === false && version !== form?.apiVersion && !isServed(version, resource))
+    if (
+      resource?.custom === false &&
+      version !== form?.apiVersion &&
+      !isServed(version, resource)
+    ) {
       return { ...known, value: undefined, unreadable: 'unconverted' };
+    }
+
     return { ...known, value: undecoded ? (withoutRemovedFields(value) as JsonObject) : value };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;

@@ -109,8 +109,10 @@ async function findTakenDisks(
   for (const found of volumes) {
     const now = stored.get(found.volume);
     const holders = now?.name && claimId(now) !== claimId(found) ? [now] : [];
-    for (const other of byDisk.get(found.disk) ?? [])
+    for (const other of byDisk.get(found.disk) ?? []) {
       if (other !== now && !(await hadSameDisk(finder, other, found))) holders.push(other);
+    }
+
     for (const holder of holders) {
       const claim = holder.name ? claimOf(holder) : undefined;
       taken.push({ volume: found.volume, holder: holder.volume, claim });

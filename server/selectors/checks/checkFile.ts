@@ -45,8 +45,10 @@ export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<
   const { rendered, cluster } = known;
   let { diagnostics } = built;
   if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
-  if (cluster)
+  if (cluster) {
     diagnostics = withCluster(diagnostics, rendered ? inTemplate(cluster, rendered) : cluster);
+  }
+
   return { ...built, diagnostics };
 }
 

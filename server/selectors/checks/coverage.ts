@@ -98,8 +98,9 @@ export function coverSelectors(
     const place = { selector: labels, offset: anchor.start };
     if (
       findings.some((start) => start === anchor.start || (span.start <= start && start < span.end))
-    )
+    ) {
       return { ...place, state: 'withFinding' };
+    }
 
     const outcome = inCluster(anchor) ?? inFiles;
     return isReason(outcome)
@@ -107,8 +108,10 @@ export function coverSelectors(
       : { ...place, state: outcome };
   });
   const offset = covered.at(-1)?.offset ?? 0;
-  for (let i = checked.selectors.length; i < checked.selectorCount; i++)
+  for (let i = checked.selectors.length; i < checked.selectorCount; i++) {
     covered.push({ selector: undefined, offset, state: 'notChecked', reason: 'tooMany' });
+  }
+
   return covered;
 }
 
@@ -164,16 +167,19 @@ function compareWritten(
   const hasUnreadBuild = buildFolders.some((each) => !index.overlays.byFolder.has(each));
   const outcomeOf = (selector: SelectorInfo): Outcome => {
     if (selector.anchor.start >= end) return 'tooMany';
-    if (!selector.isComplete)
+
+    if (!selector.isComplete) {
       return summary?.templatedSelectors || selector.form === 'text' ? 'template' : 'formOnly';
+    }
 
     // The index lacks most of the kinds that a patch can target.
     if (summary?.overlay) return findSelected(place, selector).length > 0 ? 'matched' : 'formOnly';
 
     const selection = selections.get(selector.anchor.start);
     const built = selection && builds?.outcomeOf(path, selection.anchor);
-    if (selection && built === 'unmatched' && matchesOtherBuild(search, selection, path))
+    if (selection && built === 'unmatched' && matchesOtherBuild(search, selection, path)) {
       return 'overlay';
+    }
 
     const outcome = built ? BUILT_OUTCOMES[built] : searchFiles(search, selector, selection);
 
@@ -273,8 +279,10 @@ function searchFiles(search: Search, selector: SelectorInfo, selection?: ObjectS
 function isRealMatch(search: Search, selection: ObjectSelection, match: IndexedObject): boolean {
   const { purpose, namespace } = selection;
   if (purpose === 'workload') return match.object.selections.includes(selection);
-  if (!['service', 'budget'].includes(purpose) || search.distance(match) < Distance.far)
+
+  if (!['service', 'budget'].includes(purpose) || search.distance(match) < Distance.far) {
     return true;
+  }
 
   const labels = [...match.object.labels, ...search.addedLabels(match)];
   const added = search.index.overlays.buildsOf(search.path).labels.filter((it) => it.isInSelectors);

@@ -65,14 +65,18 @@ export function otherFiles(
   };
 
   const notes: string[] = [];
-  if (chart.missing.length > 0)
+  if (chart.missing.length > 0) {
     notes.push(
       `Not checked: dependencies that are not downloaded (${[...new Set(chart.missing)].join(', ')}). Run helm dependency build.`,
     );
-  if (chart.skippedLinks.length > 0)
+  }
+
+  if (chart.skippedLinks.length > 0) {
     notes.push(
       `Not read: links that are broken or leave the checked folder (${chart.skippedLinks.join(', ')}). Check a folder that holds their targets.`,
     );
+  }
+
   const results = chart.ignored.map((path) => result(path, []));
   const found = [...errors, ...notes.map((each) => diagnostic('not-checked', each, TOP))];
   if (found.length > 0) results.push(result(join(folder, 'Chart.yaml'), found));

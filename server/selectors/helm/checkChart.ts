@@ -127,8 +127,9 @@ class ChartCheck {
     const names = [...chart.files.keys()].filter((name) => TEMPLATE.test(name));
     this.templates = names.map((name) => parseTemplate(name, chart.text(name)));
     this.selectorHelpers = selectorHelpers(this.templates);
-    for (const each of this.templates.filter(isNeeded))
+    for (const each of this.templates.filter(isNeeded)) {
       if (!isPartial(each.name)) this.results.set(each, []);
+    }
   }
 
   async run(): Promise<Map<string, CheckedTemplate>> {
@@ -164,8 +165,10 @@ class ChartCheck {
 
     await this.tryValues(sets.slice(0, 2));
     const probes = podLabelProbes(chart, templates);
-    for (const guards of probes.length > 0 ? sets.slice(0, MAX_PROBES) : [])
+    for (const guards of probes.length > 0 ? sets.slice(0, MAX_PROBES) : []) {
       probed.push(...((await this.check(guards, probes).catch(ignoreChartError)) ?? []));
+    }
+
     const inDependencies = [...results]
       .filter(([template]) => !own.includes(template))
       .flatMap(([template, each]) => {
@@ -502,10 +505,13 @@ class ChartCheck {
     const first = all.find(({ output }) => output.hasObjects);
     const failure = isRelevant(template) && !first && this.renderer.leftOut.get(template.name);
     if (failure) return note(`Not checked: Helm fails on this template with "${failure}".`);
-    if (stop && isRelevant(template))
+
+    if (stop && isRelevant(template)) {
       return note(
         `Helm stops on this template with "${stop}". It was checked as if that value were empty.`,
       );
+    }
+
     if (all.some(({ output }) => output.hidesSelector)) return note(WITH_SECRET);
     if (doubtful) return note(REFUSED, doubtful.anchor);
 

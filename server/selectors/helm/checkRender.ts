@@ -77,8 +77,9 @@ export class RenderChecker {
 
   constructor(private readonly render: Render) {
     const placed = new Map<string, FileSummary | undefined>();
-    for (const [output, { summary }] of render.analyses)
+    for (const [output, { summary }] of render.analyses) {
       placed.set(this.pathOf(output), summary && placedSummary(summary, output, render));
+    }
 
     const summaries = render.withFormerLabels(placed);
     for (const [path, summary] of summaries) this.index.set(path, summary);
@@ -172,8 +173,9 @@ export class RenderChecker {
     const near = related?.[0] && this.objectAt(related[0]);
 
     // A chart that brings its own Prometheus is usually installed beside it.
-    if (code === 'no-prometheus')
+    if (code === 'no-prometheus') {
       return [owner?.namespace, near?.namespace].includes(RELEASE.namespace);
+    }
 
     const { selections = [] } = owner ?? {};
 

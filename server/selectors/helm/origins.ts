@@ -131,8 +131,10 @@ function spansOf(word: string, text: string): Span[] {
   for (let seen = 0; start >= 0 && seen < MAX_OCCURRENCES; seen++) {
     const end = start + word.length;
     const isWhole = !WORD_CHARACTER.test(text.charAt(start - 1) + text.charAt(end));
-    if (isWhole && !IN_COMMENT.test(text.slice(lineStart(text, start), start)))
+    if (isWhole && !IN_COMMENT.test(text.slice(lineStart(text, start), start))) {
       spans.push({ start, end });
+    }
+
     start = text.indexOf(word, end);
   }
 

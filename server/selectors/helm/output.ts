@@ -61,8 +61,10 @@ export class Output {
       const [file, number, reason, probe, offset] = groups;
       const at = Number(offset) + shift;
       const key = Number(file) === id ? template.keys[Number(number)] : undefined;
-      if (key !== undefined)
+      if (key !== undefined) {
         this.marks.push({ at: at - (key.isCall ? 'kind' : key.name).length, key });
+      }
+
       if (reason !== undefined) this.unknowns.push({ at, reason: Number(reason) });
       if (probe !== undefined) this.probes.push(at);
       const placeholder = probe === undefined ? '{{ unknown }}' : '#';
@@ -72,8 +74,9 @@ export class Output {
       shift += text.length - all.length;
       return text;
     });
-    for (const { 0: document, index } of this.text.matchAll(/^[^]+?(?=^---|(?![^]))/gm))
+    for (const { 0: document, index } of this.text.matchAll(/^[^]+?(?=^---|(?![^]))/gm)) {
       if (TEST_HOOK.test(document)) this.tests.push({ start: index, end: index + document.length });
+    }
   }
 
   get hasObjects(): boolean {

@@ -171,9 +171,12 @@ export class ChartFiles {
 
       const found = statSync(path);
       if (isIgnored(name, found.isDirectory())) {
-        if (TEMPLATE.test(name) && !entry.isSymbolicLink())
-          for await (const each of found.isFile() ? [path] : manifestFiles(path))
+        if (TEMPLATE.test(name) && !entry.isSymbolicLink()) {
+          for await (const each of found.isFile() ? [path] : manifestFiles(path)) {
             if (typeof each === 'string') this.ignored.push(each);
+          }
+        }
+
         continue;
       }
 
@@ -225,8 +228,9 @@ export class ChartFiles {
     const { files, bytes } = this.limits;
     this.used.bytes += size;
     this.used.files += 1;
-    if (this.used.files > files || this.used.bytes > bytes)
+    if (this.used.files > files || this.used.bytes > bytes) {
       throw new ChartError(`it has more than ${thousands(files)} files or ${mebibytes(bytes)}`);
+    }
   }
 
   /** Helm refuses a chart that lacks a dependency, or that asks for another Kubernetes. */

@@ -89,8 +89,9 @@ export class Renderer {
         template.name,
         rewrite(isInValue ? { ...template, keys: [] } : template, id),
       );
-      if (!isNeeded(template) && !isInValue && !isRead(template, templates))
+      if (!isNeeded(template) && !isInValue && !isRead(template, templates)) {
         this.empty(template.name);
+      }
     });
     for (const [name, bytes] of this.chart.files) {
       // Helm 4 cannot read values in UTF-16.
@@ -163,22 +164,26 @@ export class Renderer {
     const word = this.unknowns.word('the values have a placeholder');
     const fill = (name: string, text: string): void =>
       this.write(name, text.replace(PLACEHOLDER, word));
-    for (const name of this.chart.own)
+    for (const name of this.chart.own) {
       if (basename(name) === 'values.yaml') fill(`chart/${name}`, this.chart.text(name));
+    }
+
     this.request.values?.forEach(({ text }, i) => fill(`values-${i}.yaml`, text));
     return true;
   }
 
   private checkValues(error: string): void {
-    if (error.startsWith('failed parsing --set'))
+    if (error.startsWith('failed parsing --set')) {
       throw new ValuesError('Helm cannot read --set: write it as KEY=VALUE');
+    }
 
     const [start = '', i] = /^failed to parse values-(\d+)\.yaml/.exec(error) ?? [];
     const file = this.request.values?.[Number(i)];
-    if (file)
+    if (file) {
       throw new ValuesError(
         `Helm cannot read ${file.name}${this.shown(error.slice(start.length))}`,
       );
+    }
   }
 
   /** `default` also replaces `false` and `0`, which `required` accepts, so the others stay. */
@@ -188,8 +193,10 @@ export class Renderer {
     this.requiredCount += 1;
     const tags = this.requiredCount > MAX_REQUIRED ? REQUIRED_TAG.source : tag;
     const call = `default "${this.unknowns.word('a required value is not set')}"`;
-    for (const [name, text] of this.texts)
+    for (const [name, text] of this.texts) {
       this.setTemplate(name, text.replace(new RegExp(`required "${tags}"`, 'g'), call));
+    }
+
     return true;
   }
 

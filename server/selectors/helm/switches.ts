@@ -77,9 +77,11 @@ export class GuardReader {
     private readonly defaultOf: (path: string) => unknown,
     private readonly unknown: string,
   ) {
-    for (const { block } of templates.flatMap(({ actions }) => actions).reverse())
-      if (block?.helper && block.keyword === 'if' && !block.previous)
+    for (const { block } of templates.flatMap(({ actions }) => actions).reverse()) {
+      if (block?.helper && block.keyword === 'if' && !block.previous) {
         this.helpers.set(`"${block.helper}"`, block.condition);
+      }
+    }
   }
 
   /**
@@ -187,8 +189,11 @@ export class GuardReader {
 
     // A true `and`, or a false `or`, needs all of its arguments.
     if (name === (isOn ? 'and' : 'or')) return args.flatMap((each) => want(each));
-    if (typeof name === 'string' && /^(?:eq|ne|[gl][te])$/.test(name))
+
+    if (typeof name === 'string' && /^(?:eq|ne|[gl][te])$/.test(name)) {
       return this.compared(name, args, isOn, scope);
+    }
+
     if (!PASSES_ON.test(String(name))) return [];
 
     const choices = args.map((each) => want(each)).filter(({ length }) => length > 0);
@@ -209,8 +214,9 @@ export class GuardReader {
     const isEqual = (name === 'eq') === isOn;
 
     // A comparison with true, false or "" only asks whether the value is set.
-    if (/^(?:true|false|)$/.test(text))
+    if (/^(?:true|false|)$/.test(text)) {
       return this.wanted(other, isEqual === (text === 'true'), scope);
+    }
 
     const path = this.pathOf(other, scope);
     if (path === undefined) return [];
@@ -265,8 +271,10 @@ export class GuardReader {
 
     // The nearest `with` or `range` decides what the dot is.
     let dotBlock = scope;
-    while (dotBlock && dotBlock.keyword !== 'with' && dotBlock.keyword !== 'range')
+    while (dotBlock && dotBlock.keyword !== 'with' && dotBlock.keyword !== 'range') {
       dotBlock = dotBlock.parent;
+    }
+
     const dotCode = this.lookUpDot(dotBlock);
     const code = variable === undefined ? dotCode : this.lookUp(this.variables, variable);
     const base = code === undefined ? undefined : this.pathOf(parse(code), dotBlock?.parent);

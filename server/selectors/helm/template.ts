@@ -81,9 +81,12 @@ export function selectorHelpers(templates: readonly Template[]): Set<string | un
   const helpers = keys.filter(isSelectorKey).map(({ block }) => block?.helper);
   const found = new Set(helpers.filter((name) => withKind.has(name)));
   const actions = templates.flatMap((each) => each.actions);
-  for (let depth = 0; depth < MAX_CALL_DEPTH; depth++)
-    for (const { code, block } of actions)
+  for (let depth = 0; depth < MAX_CALL_DEPTH; depth++) {
+    for (const { code, block } of actions) {
       if (block?.helper && found.has(calleeOf(code))) found.add(block.helper);
+    }
+  }
+
   return found;
 }
 
@@ -104,8 +107,9 @@ export function parseTemplate(name: string, text: string): Template {
       block = blockAfter(code, block);
       const end = start + code.length;
       actions.push({ start, end, code, block });
-      if (block?.helper === undefined && mayWriteObjects(text, found.index, code))
+      if (block?.helper === undefined && mayWriteObjects(text, found.index, code)) {
         keys.push({ start, end, name: calleeOf(code), kind: '', block, isCall: true });
+      }
     } else {
       const start = found.index + indent.length;
       const kind = key === 'kind' && indent === '' ? word : undefined;
@@ -129,8 +133,10 @@ function mayWriteObjects(text: string, open: number, code: string): boolean {
 function actionEnd(text: string, start: number): number {
   const tokens = /\/\*[^]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|'"'|\}\}/g;
   tokens.lastIndex = start;
-  for (let found = tokens.exec(text); found !== null; found = tokens.exec(text))
+  for (let found = tokens.exec(text); found !== null; found = tokens.exec(text)) {
     if (found[0] === '}}') return found.index;
+  }
+
   return text.length;
 }
 

@@ -23,8 +23,10 @@ export function valueProbes(
   const own = templates.filter(({ name }) => name.startsWith('templates/'));
   const takesName = templates.some(({ text }) => text.includes(`Values.${RENAME.path}`));
   const probes: Switch[] = [];
-  if (takesName && !chart.defaultOf(RENAME.path) && hasFixedName(chart, own, rendered))
+  if (takesName && !chart.defaultOf(RENAME.path) && hasFixedName(chart, own, rendered)) {
     probes.push(RENAME);
+  }
+
   const [path] = own.flatMap(tagsInLabels);
   if (path !== undefined) {
     const tag = chart.defaultOf(path);
@@ -84,8 +86,9 @@ export function missesOnceRenamed(
     if (!selected?.length || renamed?.selected?.length !== 0 || !isHere(renamed)) return [];
 
     // The digest may be the cause.
-    if (before.diagnostics.some((each) => each.code === 'version-in-selector' && isHere(each)))
+    if (before.diagnostics.some((each) => each.code === 'version-in-selector' && isHere(each))) {
       return [];
+    }
 
     const first = earlier
       .flatMap(({ selectors }) => selectors)

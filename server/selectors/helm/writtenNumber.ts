@@ -35,8 +35,10 @@ export function withWrittenNumber(
     key && words.includes(key.toLowerCase()) && valueOf(text) === valueOf(printed) ? text : [],
   );
   if (valueOf(printed) === undefined) return found;
-  if (texts.every((text) => text === printed))
+
+  if (texts.every((text) => text === printed)) {
     return { ...found, advice: 'Add | quote where the template prints this value.' };
+  }
 
   const written = [...new Set(texts)].map((text) => `"${text}"`).join(' or ');
   const advice = `Helm prints the value as ${printed}, so quote it first where it is set.`;

@@ -231,8 +231,10 @@ function placeOf(text: string, start: number, end: number): TokenPlace {
     /(?:^|[?&;]|%(?:25){0,3}(?:3[fF]|26)|\\u0026|\\x26)continue(?:=|%(?:25){0,3}3[dD]|\\u003[dD]|\\x3[dD])$/.test(
       before,
     )
-  )
+  ) {
     return 'parameter';
+  }
+
   if (/\bcontinue\\?["']?\s*[:=]\s*\\?["']?$/.test(before)) return 'metadata';
 
   const quote = before.at(-1) ?? '';

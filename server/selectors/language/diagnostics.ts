@@ -215,8 +215,10 @@ export function limitDiagnostics(
   }
 
   const omitted: Partial<Record<DiagnosticCode, number>> = {};
-  for (const each of sorted)
+  for (const each of sorted) {
     if (!shown.has(each)) omitted[each.code] = (omitted[each.code] ?? 0) + 1;
+  }
+
   return { diagnostics: sorted.filter((each) => shown.has(each)), omitted };
 }
 

@@ -41,8 +41,9 @@ export type CustomResourcesByName = ReadonlyMap<string, readonly KnownCustomReso
 export function indexByName(all: readonly KnownCustomResource[]): CustomResourcesByName {
   const byName = new Map<string, KnownCustomResource[]>();
   for (const resource of all) {
-    for (const name of [resource.plural, ...resource.otherNames])
+    for (const name of [resource.plural, ...resource.otherNames]) {
       cached(byName, name, () => []).push(resource);
+    }
   }
 
   return byName;

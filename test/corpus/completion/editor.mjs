@@ -127,8 +127,14 @@ export async function startEditor(program, helm, root) {
       for (let retries = 0; ; retries++, await pause(POLL_MS)) {
         const { isIncomplete, items } = await request('completion', file, position);
         // A list that protects the typed text always stays incomplete.
-        if (!isIncomplete || items[0]?.preselect || items.length >= 100 || retries === MAX_RETRIES)
+        if (
+          !isIncomplete ||
+          items[0]?.preselect ||
+          items.length >= 100 ||
+          retries === MAX_RETRIES
+        ) {
           return inEditorOrder(items, before);
+        }
       }
     },
     stop: () => server.kill(),

@@ -140,8 +140,9 @@ const counts = ['valid', 'invalid', 'not checked'].map(
   (verdict) => `${byVerdict.get(verdict)?.length ?? 0} ${verdict}`,
 );
 console.log(`Accepted items: ${counts.join(', ')}`);
-if (byVerdict.has('not checked'))
+if (byVerdict.has('not checked')) {
   console.log('Not checked: Helm does not render that place, or the file was no YAML before.');
+}
 for (const { row, item } of byVerdict.get('invalid') ?? []) {
   console.log(`${row.file}:${row.line}: ${row.part} ${row.variant}: ${JSON.stringify(item)}`);
   process.exitCode = 1;

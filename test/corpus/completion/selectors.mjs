@@ -92,8 +92,9 @@ function* selectorsInDocument(lines) {
     const isMap = value === '' && /^(?:selector|matchLabels|nodeSelector)$/.test(key);
     const body = isMap && mapBelow(lines, at);
     if (body) yield { ...common, isMap, body };
-    else if (/(?:topologyKey|matchExpressions\.key)$/.test(path) && /^[^{]+$/.test(value))
+    else if (/(?:topologyKey|matchExpressions\.key)$/.test(path) && /^[^{]+$/.test(value)) {
       yield { ...common, isMap, body: lines.slice(at, at + (key === 'key' ? 4 : 1)) };
+    }
   }
 }
 
@@ -158,10 +159,12 @@ export function* questionsFor({ lines, at, body, isMap, field, lot }) {
   function* ask(part, wanted, line, count, head, letters = normalize(wanted).slice(0, 2)) {
     const typed = (text) => lines.toSpliced(line, count, head + text).join('\n');
     yield { part, variant: '', wanted, document: typed(CURSOR) };
-    if (/^[\w./-]+$/.test(letters))
+    if (/^[\w./-]+$/.test(letters)) {
       yield { part, variant: 'two letters', wanted, document: typed(letters + CURSOR) };
-    if (part === 'value' && isMap)
+    }
+    if (part === 'value' && isMap) {
       yield { part, variant: 'in quotes', wanted, document: typed(`"${CURSOR}"`) };
+    }
   }
   if (!isMap) {
     yield* ask('key', entry(body[0]).value, at, 1, body[0].replace(/:.*/, ': '));
@@ -204,8 +207,9 @@ function selectedBy(text, { objects, chart, kind, owner, namespace }) {
  */
 export function isRight(text, { part, wanted }, selector) {
   if (part === 'value') return normalize(text) === normalize(wanted);
-  if (part === 'key')
+  if (part === 'key') {
     return labelLines(text).some((line) => line.split(':')[0] === normalize(wanted));
+  }
   if (labelLines(text).join() === labelLines(wanted).join()) return true;
   const isExtra = (line) => !labelLines(wanted).includes(line);
   if (selector.kind === 'workload' && labelLines(text).some(isExtra)) return false;

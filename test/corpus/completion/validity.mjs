@@ -21,12 +21,13 @@ function isValid(text, { isMap: hasLabels, field }) {
   const documents = parseAllDocuments(text, { logLevel: 'silent' });
   if (documents.some(({ errors }) => errors.length > 0)) return false;
   let labels;
-  for (const document of documents)
+  for (const document of documents) {
     visit(document, {
       Pair(_, { key, value }) {
         if (key?.value === field && key.range[0] < text.indexOf(MARK)) labels = value;
       },
     });
+  }
   if (!hasLabels) return true;
   return isMap(labels) && labels.items.every(({ value }) => typeof value?.value === 'string');
 }
@@ -56,11 +57,13 @@ export function checkTemplates(helm, chart, trials) {
     const switches = trials.flatMap(({ selector }) => [...selector.text.matchAll(conditions)]);
     const flags = [];
     // Turn optional objects on, as far as the chart accepts that.
-    for (const flag of new Set(switches.map(([, path]) => `--set=${path}=true`)))
+    for (const flag of new Set(switches.map(([, path]) => `--set=${path}=true`))) {
       if (render([...flags, flag]).status === 0) flags.push(flag);
+    }
     const fileOf = (index) => join(copy, 'templates', `trial-${index}.yaml`);
-    for (const [index, { selector, document }] of trials.entries())
+    for (const [index, { selector, document }] of trials.entries()) {
       writeFileSync(fileOf(index), selector.before + finished(document) + selector.after);
+    }
     let run = render(flags);
     for (; run.status !== 0; run = render(flags)) {
       const index = /trial-(\d+)\.yaml/.exec(run.stderr)?.[1];
@@ -70,8 +73,9 @@ export function checkTemplates(helm, chart, trials) {
     }
     for (const printed of run.stdout.split(/^---$/m)) {
       const trial = trials[/^# Source: .*trial-(\d+)\.yaml$/m.exec(printed)?.[1]];
-      if (trial && printed.includes(MARK))
+      if (trial && printed.includes(MARK)) {
         trial.verdict = isValid(printed, trial.selector) ? 'valid' : 'invalid';
+      }
     }
   } finally {
     rmSync(copy, { recursive: true });

@@ -40,8 +40,9 @@ beforeAll(async () => {
   writeFiles(home, { 'user-data/User/settings.json': JSON.stringify(settings) });
   writeFiles(join(home, 'smoke'), smokeFiles);
   // Windows looks for these folders in each home.
-  for (const name of ['Local', 'Roaming'])
+  for (const name of ['Local', 'Roaming']) {
     mkdirSync(join(home, 'AppData', name), { recursive: true });
+  }
   const install = [cli, ...profile, '--install-extension', join(out, 'extension.vsix')];
   execSync(install.map((word) => `"${word}"`).join(' '), { env });
   await restart();

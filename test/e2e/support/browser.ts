@@ -8,8 +8,9 @@ import { findChromium } from '../codeServers.mjs';
  */
 export async function launchBrowserServer(): Promise<BrowserServer> {
   const executablePath = findChromium();
-  if (executablePath === undefined)
+  if (executablePath === undefined) {
     throw new Error('Chromium is absent: see node test/programs/get.mjs');
+  }
   return await chromium.launchServer({
     executablePath,
     chromiumSandbox: false,

@@ -206,8 +206,9 @@ export class CodeServer {
 
   /** Waits for each process of a closed window in turn, so that a timeout names the one at fault. */
   async untilWindowEnded(): Promise<void> {
-    for (const program of windowPrograms)
+    for (const program of windowPrograms) {
       await until(`the end of ${program}`, () => this.processes(program).length === 0);
+    }
   }
 
   /** Keeps the logs of a window that is closed, and removes its folder. */
@@ -215,9 +216,11 @@ export class CodeServer {
     await this.untilWindowEnded();
     const logs = join(this.data, 'logs');
     cpSync(logs, join(outDir, 'logs'), { recursive: true });
-    for (const run of readdirSync(logs))
-      for (const log of readdirSync(join(logs, run)))
+    for (const run of readdirSync(logs)) {
+      for (const log of readdirSync(join(logs, run))) {
         if (log.startsWith('exthost')) rmSync(join(logs, run, log), { recursive: true });
+      }
+    }
     rmSync(path, { recursive: true, force: true });
   }
 

@@ -23,8 +23,9 @@ export async function expand(code: Workbench, text: RegExp): Promise<void> {
   await found.waitFor();
   // The tree sometimes ignores a click that comes right after it has changed.
   await retry(`${String(text)} to expand`, async (brief) => {
-    if ((await found.getAttribute('aria-expanded')) !== 'true')
+    if ((await found.getAttribute('aria-expanded')) !== 'true') {
       await found.locator('.monaco-tl-twistie').click(brief);
+    }
     await found.and(code.page.locator('[aria-expanded="true"]')).waitFor(brief);
     return true;
   });

@@ -60,8 +60,9 @@ export class ListPanel {
   async ask(query: Partial<Record<QueryText, string>>): Promise<void> {
     const isFolded = (name: string): boolean => !/^(?:resource|namespace|labels|limit)$/.test(name);
     if (Object.keys(query).some(isFolded)) await this.more();
-    for (const [name, text] of Object.entries(query))
+    for (const [name, text] of Object.entries(query)) {
       await fill(this.field(name as QueryText), text);
+    }
   }
 
   /** Presses Run and waits for the end of that list. */

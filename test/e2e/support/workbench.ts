@@ -84,8 +84,9 @@ export class Workbench extends VSCodeWindow {
     const workbench = new Workbench(this.server, folder, this.page);
     if (!(await workbench.statusBarItem(notConnected).isVisible())) await workbench.disconnect();
     await workbench.palette('View: Close All Editors');
-    if (await this.page.locator('.part.panel').isVisible())
+    if (await this.page.locator('.part.panel').isVisible()) {
       await workbench.palette('View: Toggle Panel Visibility');
+    }
     await workbench.palette('Notifications: Clear All Notifications');
     await until('the new settings', async () => (await this.page.title()).includes(title));
     return workbench;

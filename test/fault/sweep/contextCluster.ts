@@ -97,8 +97,9 @@ export class ContextCluster {
     if (pathname === '/version') return json(VERSION);
     if (pathname === '/readyz') return plain(readyzText([]));
     if (pathname.startsWith('/debug/')) return plain(requestDump(Date.now(), []));
-    if (pathname === '/metrics')
+    if (pathname === '/metrics') {
       return this.hidesMetrics ? refusal(403, 'Forbidden') : plain(this.metrics());
+    }
     if (pathname === '/apis') return json({ groups: ['apps', GROUP].map(describeGroup) });
     if (pathname.endsWith(`/${DEFINITION.metadata.name}`)) return json(DEFINITION);
     const [, onlyGroup] = /^\/apis\/([^/]+)$/.exec(pathname) ?? [];

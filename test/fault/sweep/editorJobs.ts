@@ -16,8 +16,9 @@ export function asUser(client: Client, requests: Requests, job: EditorJob): Prom
     const stop = new CancellationTokenSource();
     let [hasActed, isWaiting] = [false, false];
     const reportFailure = (failure: Failure | undefined): void => {
-      if (hasActed && failure)
+      if (hasActed && failure) {
         resolve({ code: 1, answer: '', messages: `${failure.code}: ${failure.sentence}` });
+      }
     };
     requests.onAction = (action) => {
       hasActed = true;

@@ -86,8 +86,9 @@ export async function startEtcdProxy(etcd: DemoEtcd, requests: Requests) {
       front.on('close', () => back.destroy()).pipe(back);
       // Most calls survive a compaction.
       back.once('data', () => {
-        if (fault === 'compaction' && method !== 'Watch')
+        if (fault === 'compaction' && method !== 'Watch') {
           requests.seen.push({ label, isSpoiled: false });
+        }
       });
       if (fault === 'cut reply') forwardPart(back, front, method === 'Watch');
       else forward(back, front);

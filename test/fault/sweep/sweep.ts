@@ -161,8 +161,9 @@ export function judge(each: Case, fault: Fault, healthy: Run, run: Run): string 
   if (run.code === undefined) return 'it never ended';
   if (!run.requests.some(({ isSpoiled }) => isSpoiled)) return 'it sent too few requests';
   if (isSame(run, healthy)) return undefined;
-  if (ACTIONS.includes(fault))
+  if (ACTIONS.includes(fault)) {
     return fault.cause.test(run.messages) ? undefined : 'it does not end as stopped';
+  }
 
   const known = new Set(linesOf(healthy));
   const news = linesOf(run)
@@ -171,8 +172,9 @@ export function judge(each: Case, fault: Fault, healthy: Run, run: Run): string 
   if (CRASH.test(news)) return 'it shows a bug of its own';
   const [wanted = [], rows = []] = [healthy, run].map(({ answer }) => each.rows?.(answer));
   if (rows.some((row) => !wanted.includes(row))) return 'it has a wrong row';
-  if (rows.length - new Set(rows).size > wanted.length - new Set(wanted).size)
+  if (rows.length - new Set(rows).size > wanted.length - new Set(wanted).size) {
     return 'it repeats a row';
+  }
 
   const namesCause = fault.cause.test(news);
   if (each.keepsRunning) {
@@ -185,8 +187,9 @@ export function judge(each: Case, fault: Fault, healthy: Run, run: Run): string 
   if (run.code !== 0 && namesCause) return undefined;
   if (run.code !== 0 && run.code !== healthy.code) return 'its error does not name the cause';
   if (run.code === 0 && rows.length < wanted.length) return 'rows are missing, with exit code 0';
-  if (run.code === 0 && run.requests.every(({ isSpoiled }) => isSpoiled))
+  if (run.code === 0 && run.requests.every(({ isSpoiled }) => isSpoiled)) {
     return 'it read nothing, with exit code 0';
+  }
   return judgeGaps(each, run, news, namesCause);
 }
 
@@ -198,8 +201,9 @@ function judgeGaps(each: Case, run: Run, news: string, namesCause: boolean): str
   const lost = lostRequests(run).filter((label) => !('harmless' in (gapOf(label) ?? {})));
   const unnamed = lost.find((label) => !isSaid(gapOf(label)));
   if (unnamed !== undefined) return `it does not name the gap of ${unnamed}`;
-  if (lost.length > 0 && each.allClear?.test(`${run.answer}\n${run.messages}`))
+  if (lost.length > 0 && each.allClear?.test(`${run.answer}\n${run.messages}`)) {
     return 'it gives an all-clear';
+  }
   const spoiled = run.requests.filter(({ isSpoiled }) => isSpoiled);
   if (namesCause || spoiled.some(({ label }) => isSaid(gapOf(label)))) return undefined;
   return 'its output differs, and does not say why';

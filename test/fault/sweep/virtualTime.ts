@@ -52,8 +52,9 @@ interface VitestWorker {
 function isImporting(): boolean {
   const worker = Reflect.get(globalThis, '__vitest_worker__') as VitestWorker;
   if (worker.resolvingModules.size > 0) return true;
-  for (const { promise, evaluated } of worker.evaluatedModules.idToModuleMap.values())
+  for (const { promise, evaluated } of worker.evaluatedModules.idToModuleMap.values()) {
     if (promise !== undefined && !evaluated) return true;
+  }
   return false;
 }
 

@@ -12,8 +12,9 @@ const source = import.meta.dirname;
 function sourceHash(...moreFiles) {
   const hash = createHash('sha256');
   const files = readdirSync(source).filter((name) => /\.(go|mod|sum)$/.test(name));
-  for (const name of [...files.sort(), ...moreFiles])
+  for (const name of [...files.sort(), ...moreFiles]) {
     hash.update(name).update(readFileSync(join(source, name)));
+  }
   return hash.digest('hex').slice(0, 12);
 }
 
@@ -75,8 +76,9 @@ function getProgram(name, path, main) {
     return path;
   } catch (error) {
     const text = `${name}: there is none, and what needs it is left out: ${error.message}`;
-    if (process.env.REQUIRE_ALL === '1')
+    if (process.env.REQUIRE_ALL === '1') {
       throw new Error(`there is no ${name}: ${error.message}`, { cause: error });
+    }
     console.log(text);
     return undefined;
   }

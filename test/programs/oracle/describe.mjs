@@ -58,12 +58,14 @@ function ask(oracle) {
 
 function readAnswers(text, count) {
   const lines = text.split('\n').slice(0, -1);
-  if (lines.length !== count)
+  if (lines.length !== count) {
     throw new Error(`the oracle gave ${lines.length} of ${count} answers`);
+  }
   return lines.map((line) => {
     const answer = readAnswer(line);
-    if (typeof answer !== 'object' || answer === null)
+    if (typeof answer !== 'object' || answer === null) {
       throw new Error(`what the oracle says is no answer: ${line.slice(0, 200)}`);
+    }
     if (answer.failure !== undefined) throw new Error(`the oracle: ${answer.failure}`);
     return answer;
   });
@@ -176,8 +178,9 @@ function requireAllKinds({ messages, requests }, declared) {
   const known = new Set(names.map((name) => shortName(name, '')));
   for (const [name, fields] of declared) {
     const hasMetadata = fields.get(1) === 'optional meta.v1.ObjectMeta metadata';
-    if (hasMetadata && !NEVER_STORED.test(name) && !known.has(name))
+    if (hasMetadata && !NEVER_STORED.test(name) && !known.has(name)) {
       throw new Error(`schemes.go lacks ${name}`);
+    }
   }
 }
 

@@ -75,8 +75,9 @@ export async function startFakeCluster(
     const url = new URL(request.url ?? '', 'http://127.0.0.1');
     const [status, body] = override?.(url) ?? reply(url);
     if (status === HANG_UP) response.destroy();
-    else
+    else {
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    }
   });
   const folder = tempFolder();
   const kubeconfig = join(folder, 'config');

@@ -78,8 +78,9 @@ export function boltFile(
   function addTree(elements: readonly Element[]): Buffer {
     if (elements.length <= perLeaf) return addPage(FLAG.leaf, elements);
     const links: Element[] = [];
-    for (let i = 0; i < elements.length; i += perLeaf)
+    for (let i = 0; i < elements.length; i += perLeaf) {
       links.push([elements[i]![0], addPage(FLAG.leaf, elements.slice(i, i + perLeaf))]);
+    }
     return addPage(FLAG.branch, links);
   }
 

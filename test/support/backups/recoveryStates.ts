@@ -162,10 +162,11 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     const creationTimestamp = '2026-03-04T05:06:07Z';
     await c.put(NAMESPACE, 'good', { creationTimestamp });
     await c.put('configmaps/shop/a');
-    for (const query of [{}, { resource: 'cm' }])
+    for (const query of [{}, { resource: 'cm' }]) {
       expect((await c.find(query)).ownNamespace).toEqual({
         createdAt: Date.parse(creationTimestamp),
       });
+    }
     expect((await c.find({ resource: 'cm', name: 'a' })).ownNamespace).toBeUndefined();
     await c.put(NAMESPACE);
     expect((await c.find()).ownNamespace).toEqual({ createdAt: undefined });
@@ -326,8 +327,9 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
   test('names the other volume of a claim that was made again', async (c) => {
     const queries = [{}, { resource: 'pvc', name: 'data' }, { resource: 'deploy', name: 'w' }];
     const check = async (expected: unknown[], more = {}) => {
-      for (const query of queries)
+      for (const query of queries) {
         expect(rivals(await c.find({ ...query, ...more }))).toEqual(expected);
+      }
     };
     await c.put(NAMESPACE);
     await c.put('deployments/shop/w', 'good', {}, { spec: { template: { spec: { volumes } } } });
@@ -392,8 +394,9 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
   test('names another root that had keys of the namespace before its deletion', async (c) => {
     await c.put(NAMESPACE);
     await c.put('configmaps/shop/a');
-    for (const path of ['builds/shop-2/b', 'users/shop'])
+    for (const path of ['builds/shop-2/b', 'users/shop']) {
       await c.etcd.put(`/openshift.io/${path}`, utf8('{}'));
+    }
     expect((await c.find()).otherRoots).toEqual([]);
     await c.etcd.put('/openshift.io/routes/shop/web', utf8('{}'));
     await c.mark(NAMESPACE);
@@ -425,8 +428,9 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
       ['hpa', 'autoscaling/v2'],
       ['hpa.v1.autoscaling', 'autoscaling/v1'],
       ['cronjobs.v1beta1.batch', 'batch/v1beta1'],
-    ])
+    ]) {
       expect((await c.find({ resource })).objects).toMatchObject([{ value: { apiVersion } }]);
+    }
   });
 
   test('reports no gap for an object that is left out', async (c) => {

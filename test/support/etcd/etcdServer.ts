@@ -329,7 +329,8 @@ export async function startEtcd(
   options: EtcdOptions = {},
 ): Promise<RunningEtcd> {
   const binary = etcdBinary(version);
-  if (binary === undefined)
+  if (binary === undefined) {
     throw new Error(`there is no etcd ${version}: node test/programs/get.mjs`);
+  }
   return launch(version, binary, makeDataDir(), options);
 }

@@ -29,8 +29,9 @@ export async function startOldKine(
 
   const range = (request: WireRangeRequest): Partial<RangeResponse> => {
     for (const option of ['keysOnly', 'serializable'] as const) {
-      if (request[option])
+      if (request[option]) {
         throw new Refusal(status.UNIMPLEMENTED, `${option} is not implemented by kine`);
+      }
     }
     if (request.revision > 0n && request.revision < compacted) {
       throw new Refusal(

@@ -46,10 +46,11 @@ class Faults {
 
   whenFlowing(direction: Direction, then: () => void): void {
     if (!this.stalled.has(direction)) then();
-    else
+    else {
       this.waiting.push(() => {
         this.whenFlowing(direction, then);
       });
+    }
   }
 
   heal(): void {
@@ -96,10 +97,11 @@ class Gate extends Transform {
     const rest = chunk.subarray(piece.length);
     const next = (): void => {
       if (rest.length === 0) done();
-      else
+      else {
         faults.whenFlowing(direction, () => {
           this.pass(rest, done);
         });
+      }
     };
     const pauseMs = (piece.length / faults.bytesPerSecond) * 1000;
     if (pauseMs > 0) setTimeout(next, pauseMs);

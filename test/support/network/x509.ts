@@ -98,8 +98,9 @@ function listExtensions(
     const purposes = options.isOnlyForClients ? [CLIENT_AUTH] : [SERVER_AUTH, CLIENT_AUTH];
     extensions.push(extension(EXTENDED_KEY_USAGE, sequence(...purposes)));
   }
-  if (names.length > 0)
+  if (names.length > 0) {
     extensions.push(extension(SUBJECT_ALT_NAME, sequence(...names.map(generalName))));
+  }
   if (permittedDomain !== undefined) {
     const permitted = der(0xa0, sequence(generalName(permittedDomain)));
     extensions.push(critical(NAME_CONSTRAINTS, sequence(permitted)));

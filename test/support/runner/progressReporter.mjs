@@ -15,7 +15,8 @@ export default class ProgressReporter {
 
   onTestModuleEnd() {
     this.done++;
-    if (this.done % Math.ceil(this.total / STEPS) === 0 && this.done < this.total)
+    if (this.done % Math.ceil(this.total / STEPS) === 0 && this.done < this.total) {
       this.logger.log(`${this.done} of ${this.total} test files done`);
+    }
   }
 }

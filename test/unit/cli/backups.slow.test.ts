@@ -192,8 +192,9 @@ describe('a damaged backup', () => {
     const source = await openSource(address, { clock: systemClock });
     onTestFinished(() => source.close());
     const { get } = await serve({ source, revision: 33n });
-    for (const path of ['/apis', '/api/v1/nodes', '/api/v1/nodes/gone'])
+    for (const path of ['/apis', '/api/v1/nodes', '/api/v1/nodes/gone']) {
       expect((await get(path)).warning).toContain('the snapshot hash.db is damaged');
+    }
   });
 });
 
@@ -257,6 +258,7 @@ it('recover needs --skip-unreadable for a damaged file, and then suggests only t
   );
   expect([code, printed]).toEqual([1, expect.stringContaining('kind: Deployment')]);
   expect(said).toContain('Do not create them yet');
-  for (const text of [refused.said, said])
+  for (const text of [refused.said, said]) {
     expect(text.match(/^ {2}kubectl.*/gm)).toEqual([expect.stringContaining('Retain')]);
+  }
 });

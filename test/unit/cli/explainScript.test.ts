@@ -74,8 +74,9 @@ describe('explain SCRIPT', () => {
       'Line 8: with ssh it may read another cluster, so it is not measured.',
       '  Line 9: its resource is a variable.',
       '  Line 9: it is in a comment.',
-    ])
+    ]) {
       expect(stdout.split('\n')).toContain(line);
+    }
     expect(stdout.match(/^### line \d+/gm)).toEqual(['### line 3']);
   });
 

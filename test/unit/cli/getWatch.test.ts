@@ -49,8 +49,9 @@ describe('get --watch', () => {
     const runs = await Promise.all(flags.map((flag) => watch(`secrets -w -o ${form}${flag}`)));
     put('a');
     store.delete(keyOf('b'));
-    for (const { stdout } of runs)
+    for (const { stdout } of runs) {
       await expect.poll(() => stdout().match(/password/g)?.length, PATIENT).toBe(5);
+    }
     expect(runs.map(({ stdout }) => stdout().includes(PASSWORD))).toEqual([false, false, true]);
   });
 

@@ -148,13 +148,14 @@ describe('a refusal', () => {
     await expect(reader.range(secret, { endpoint })).rejects.toThrow('permission denied');
     expect(asked).toEqual([]);
     const calls: number[] = [];
-    for (now of [0, 9999, 10_000])
+    for (now of [0, 9999, 10_000]) {
       calls.push(
         await reader.range(secret).then(
           () => 0,
           () => asked.length,
         ),
       );
+    }
     expect(calls).toEqual([2, 2, 4]);
   });
 

@@ -37,8 +37,9 @@ beforeAll(() => {
     'tree/.git',
     'empty',
     'large',
-  ])
+  ]) {
     mkdirSync(at(folder), { recursive: true });
+  }
   writeFileSync(at('bad.yaml'), BAD_VALUE);
   writeFileSync(at('good.yaml'), GOOD);
   writeFileSync(at('warned.etcdlist'), CONTRADICTION);
@@ -49,8 +50,9 @@ beforeAll(() => {
     'a/q.etcdlist',
     'a/Q.YAML',
     'notes.txt',
-  ])
+  ]) {
     writeFileSync(at('tree', name), '');
+  }
   for (const name of ['node_modules/x.yaml', '.git/x.yaml']) writeFileSync(at('tree', name), '');
   writeFileSync(at('large', 'a.yaml'), '');
   truncateSync(at('large', 'a.yaml'), MAX_TEXT_BYTES + 1);

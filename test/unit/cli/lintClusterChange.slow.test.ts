@@ -340,8 +340,9 @@ describe('a changed selector', () => {
 
   it('gets no warning for a peer that is removed, moved or covered by another', async () => {
     const stored = [...running, canary(), till, admitting('in', CART, { app: 'till' })];
-    for (const peers of [[{ app: 'till' }], [{ app: 'till' }, CART], [WEB, { track: 'canary' }]])
+    for (const peers of [[{ app: 'till' }], [{ app: 'till' }, CART], [WEB, { track: 'canary' }]]) {
       expect((await lint(stored, [admitting('in', ...peers)])).codes).toEqual([]);
+    }
   });
 });
 

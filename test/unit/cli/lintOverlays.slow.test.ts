@@ -127,8 +127,9 @@ describe('an invalid operator in a base', () => {
   it('is an error if a second overlay does not repair it', async () => {
     const test = { 'test/kustomization.yaml': 'resources: [../base]' };
     const all = { ...test, 'kustomization.yaml': 'resources: [prod, test]' };
-    for (const more of [test, all])
+    for (const more of [test, all]) {
       expect(await codes(withOverlay(BASE, patch('{name: oven}'), more))).toEqual(['operator']);
+    }
   });
 
   it('follows a patch file in the editor when that is saved', async () => {

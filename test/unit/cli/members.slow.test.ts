@@ -96,8 +96,9 @@ it('does not call two kines different clusters', async () => {
   const kine = (revision: bigint) =>
     serve(advertising(), [], { clusterId: 0n, memberId: 0n, revision });
   const [other, { run }] = [await kine(3n), await kine(5n)];
-  for (const command of ['probe', 'doctor', 'usage'])
+  for (const command of ['probe', 'doctor', 'usage']) {
     expect(await run(command, `--endpoints=${other.etcd.endpoint}`)).not.toContain('different');
+  }
 });
 
 it("doctor counts a proxy's member in the list of another endpoint", async () => {
@@ -161,10 +162,11 @@ it('doctor fails for different clusters, and counts no members across them', asy
 
 it('names the member that raised an alarm', async () => {
   const { etcd, run } = await serve(advertising([], []), ['memberID:1 alarm:CORRUPT']);
-  for (const words of ['usage', 'usage -o csv', 'usage -o json', 'overview'])
+  for (const words of ['usage', 'usage -o csv', 'usage -o json', 'overview']) {
     expect(await run(...words.split(' '))).toContain(
       `alarm CORRUPT on member 1 (${etcd.endpoint})`,
     );
+  }
 });
 
 it.each(['probe', 'doctor'])('%s goes on if the member list never arrives', async (command) => {
@@ -232,8 +234,9 @@ it('keeps no http address for a user of TLS', async () => {
 it('names a missing leader and the unread members in the first lines', async () => {
   const { run } = await serve(advertising([], []), ['etcdserver: no leader']);
   expect(await run('probe')).toMatch(/^ENDPOINT .*\n.* 3\.6\.4 .* no leader\n/);
-  for (const command of ['usage', 'overview'])
+  for (const command of ['usage', 'overview']) {
     expect(await run(command)).toMatch(/^✕ no leader .* \? 1 of 2 members read\n/);
+  }
 });
 
 it('does not ask kine for its members', async () => {
@@ -252,8 +255,9 @@ it('does not ask kine for its members', async () => {
 
 it("shows any error of a member's status in every format, unless it anonymizes", async () => {
   const { run } = await serve(advertising([]), ['disk of cp-1 is failing']);
-  for (const words of ['usage', 'usage -o csv', 'usage -o json', 'overview', 'overview -o json'])
+  for (const words of ['usage', 'usage -o csv', 'usage -o json', 'overview', 'overview -o json']) {
     expect(await run(...words.split(' '))).toContain('disk of cp-1 is failing');
+  }
   const hidden = await run('overview', '--anonymize');
   expect(hidden).toContain('reports an error');
   expect(hidden).not.toMatch(/cp-1|127\.0\.0\.1/);

@@ -27,8 +27,9 @@ const nextPageOf = (stderr: string): string[] =>
 async function etcd(): Promise<string> {
   const server = await startDemoEtcd();
   onTestFinished(() => server.stop());
-  for (const name of NAMES)
+  for (const name of NAMES) {
     server.store.put(utf8(`/registry/configmaps/barn/${name}`), utf8(JSON.stringify(map(name))));
+  }
   return `--endpoints=${server.endpoint}`;
 }
 

@@ -119,8 +119,9 @@ it('fills the columns of an old autoscaler', async () => {
 
 it('keeps the stored version in the history', async () => {
   const scaler = 'autoscaling/v1 HorizontalPodAutoscaler';
-  for (const percent of [10, 20])
+  for (const percent of [10, 20]) {
     put('horizontalpodautoscalers/past/web', scaler, { targetCPUUtilizationPercentage: percent });
+  }
   const { stdout } = await run('history hpa web -n past');
   expect(stdout).toContain('targetCPUUtilizationPercentage');
 });

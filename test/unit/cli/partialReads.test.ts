@@ -67,8 +67,9 @@ describe('with more prefixes than are read', () => {
     const runThere = await start({
       others: flags('/registry', 4),
       change: (put, remove) => {
-        for (const key of ['configmaps/shop/settings', 'secrets/shop/db', 'namespaces/shop'])
+        for (const key of ['configmaps/shop/settings', 'secrets/shop/db', 'namespaces/shop']) {
           remove(key);
+        }
         put('Namespace', 'shop');
         put('Secret', 'renewed', 'shop');
       },

@@ -268,8 +268,9 @@ describe('an archive', () => {
 
   it('with a log is called one', async () => {
     const zip = save('logs.zip', zipOf({ 'audit.log': auditLog(20) }));
-    for (const path of [await tgz('audit.log', auditLog(20)), zip])
+    for (const path of [await tgz('audit.log', auditLog(20)), zip]) {
       expect(await asSnapshot(path)).toContain('has a log: run etcd-list audit');
+    }
   });
 });
 

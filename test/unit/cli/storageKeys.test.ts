@@ -55,8 +55,9 @@ describe('the name of a key', () => {
     ['aesgcm:v1', 'plain'],
     ['kms:v2', 'plain'],
   ])('is whole for %s and %s, even if the ciphertext has a colon', (scheme, name) => {
-    for (const first of ['', ':', 'a:', '12:'])
+    for (const first of ['', ':', 'a:', '12:']) {
       expect(encryptionKeyOf(sealed(`${scheme}:${name}`, first))?.keyName).toBe(name);
+    }
   });
 
   it('has colons for kms v1, but not for v2', () => {
@@ -180,7 +181,8 @@ describe('OpenShift', () => {
     const run = await start(values);
     const roots = 'below /kubernetes.io/ and /openshift.io/';
     expect((await run('history /registry/ --deleted')).said).toContain(roots);
-    for (const prefix of ['/kubernetes.io/pods/', '--prefix=/', '--prefix='])
+    for (const prefix of ['/kubernetes.io/pods/', '--prefix=/', '--prefix=']) {
       expect((await run(`history ${prefix} --deleted`)).said).not.toContain(roots);
+    }
   });
 });

@@ -257,10 +257,12 @@ it.skipIf(kineMissing())(
     const kine = await startKine();
     onTestFinished(() => kine.stop());
     const objects: Record<string, object> = { ...STARTED, ...node('v1.32.1+k3s1') };
-    for (let n = 0; n < 20; n++)
+    for (let n = 0; n < 20; n++) {
       objects[`pods/kube-system/cilium-${n}`] = { text: 'x'.repeat(10_000) };
-    for (const [path, value] of Object.entries(objects))
+    }
+    for (const [path, value] of Object.entries(objects)) {
       await kine.writer.put(`/registry/${path}`, JSON.stringify(value));
+    }
 
     // All of kube-system would exceed the budget, and leave the version unknown.
     const args = ['get', 'nodes', '--byte-budget=100kB', `--endpoints=${kine.url}`];

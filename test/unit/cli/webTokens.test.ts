@@ -26,8 +26,9 @@ const folder = tempFolder();
 function expectHidden(output: string): void {
   expect(output).toContain('JSON Web Token');
   expect(output).toContain('credential');
-  for (const part of [header, payload, signature, encodedAgain(jwt)])
+  for (const part of [header, payload, signature, encodedAgain(jwt)]) {
     expect(output).not.toContain(part.slice(0, 15));
+  }
   expect(output).not.toContain('carol');
 }
 

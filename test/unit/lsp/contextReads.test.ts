@@ -253,8 +253,9 @@ describe('a token without a prefix', () => {
     const { hoverToken } = await connect([], { pods: 410, events });
     const line = `continue: ${tokenAfter('a100')}`;
     // The second hover uses what the editor remembers of the first.
-    for (const markdown of [await hoverToken(line), await hoverToken(line)])
+    for (const markdown of [await hoverToken(line), await hoverToken(line)]) {
       expect(markdown).toMatch(/410 Gone.*tested on pods.*its list.*s URL/s);
+    }
   });
 
   it('names the failure of Pods if Nodes are refused', async () => {

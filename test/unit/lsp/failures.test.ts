@@ -30,16 +30,18 @@ describe('failureOf', () => {
     pause(0, null, { signal: AbortSignal.abort(reason) }).catch((error: unknown) => error);
 
   it('reports an aborted signal as a stop', async () => {
-    for (const error of [aborted, await wrappedByNode(aborted)])
+    for (const error of [aborted, await wrappedByNode(aborted)]) {
       expect(failureOf(error)).toEqual({ code: 'cancelled', sentence: 'Stopped.' });
+    }
   });
 
   it('does not report a timeout or a bug as a stop', async () => {
     const late = new StoreError({ code: 'timeout', message: 'too late', cause: aborted });
     expect(failureOf(late).code).toBe('timeout');
     const timeout = await wrappedByNode(new DOMException('too late', 'TimeoutError'));
-    for (const error of [timeout, new TypeError('a bug'), null])
+    for (const error of [timeout, new TypeError('a bug'), null]) {
       expect(failureOf(error).code).toBe('internal');
+    }
   });
 
   it('names the first unreadable objects, and sets the key if there is only one', () => {

@@ -45,8 +45,9 @@ async function startCluster(
       response
         .writeHead(code)
         .end(JSON.stringify(code === 200 ? body : { kind: 'Status', code, message: 'refused' }));
-    if (path === '/metrics')
+    if (path === '/metrics') {
       return typeof metrics === 'string' ? response.end(metrics) : send(metrics);
+    }
     const listed = resources.find(({ name }) => path.includes(`/${name}?`));
     if (!listed) return send(path in replies ? 200 : 404, replies[path]);
     lists.push(path.includes('labelSelector') ? `${listed.name} by label` : listed.name);

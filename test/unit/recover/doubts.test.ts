@@ -261,6 +261,7 @@ it('names the other namespaces that are terminating now, also for an earlier rev
   for (const name of ['bank', 'calm', 'zoo']) await put(`namespaces/${name}`);
   const revision = BigInt(await web());
   for (const name of ['bank', 'shop', 'zoo']) await mark(`namespaces/${name}`);
-  for (const query of [{}, WEB, { revision }])
+  for (const query of [{}, WEB, { revision }]) {
     expect((await run(query)).text).toContain('these are terminating: bank, zoo Pause');
+  }
 });

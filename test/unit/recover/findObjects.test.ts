@@ -35,8 +35,9 @@ describe('on a live etcd', () => testRecoveryStates(startEtcd));
 async function startBusyCluster() {
   const etcd = await startEtcd();
   const cluster = stagedCluster(etcd);
-  for (const path of ['namespaces/shop', 'configmaps/shop/kept', 'configmaps/shop/gone'])
+  for (const path of ['namespaces/shop', 'configmaps/shop/kept', 'configmaps/shop/gone']) {
     await cluster.put(path);
+  }
   await cluster.remove('configmaps/shop/gone');
   etcd.store.putAll(utf8('/busy'), Array<Uint8Array>(6000).fill(utf8('1')));
   return cluster;
@@ -195,8 +196,9 @@ it('says that an object keeps its version, only if the user named another', asyn
   await etcd.put('/registry/cronjobs/shop/broken', utf8('{"kind'));
   await put('cronjobs/shop/new', 'good', {}, { apiVersion: 'batch/v1' });
   const notice = vi.fn();
-  for (const resource of ['cronjobs', 'cronjobs.v1.batch', 'cronjobs.v1beta1.batch'])
+  for (const resource of ['cronjobs', 'cronjobs.v1.batch', 'cronjobs.v1beta1.batch']) {
     await find({ resource }, { notice });
+  }
   expect(notice.mock.calls).toEqual([
     [{ kind: 'unconverted', shown: 'batch/v1', wanted: 'batch/v1beta1' }],
   ]);
@@ -259,8 +261,9 @@ describe('on kine', () => {
       gaps: [],
       lacksHistory: true,
     });
-    for (const query of [{ resource: 'cm', name: 'gone' }, { namespace: 'gone' }])
+    for (const query of [{ resource: 'cm', name: 'gone' }, { namespace: 'gone' }]) {
       await expect(find(query)).rejects.toThrow('this server is kine');
+    }
   });
 });
 

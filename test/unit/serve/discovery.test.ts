@@ -150,8 +150,9 @@ it("has the fields that upstream's OpenAPI requires in each document", async () 
   const { get, define } = emptyCluster();
   define('carts');
   const expectFields = (document: unknown, fields: string): void => {
-    for (const field of fields.split(' '))
+    for (const field of fields.split(' ')) {
       expect(document).toHaveProperty(field, expect.anything());
+    }
   };
   const build = 'gitCommit gitTreeState buildDate goVersion compiler platform';
   expectFields(await get('/version'), `major minor gitVersion ${build}`);
@@ -161,8 +162,9 @@ it("has the fields that upstream's OpenAPI requires in each document", async () 
   };
   const paths = ['/api/v1'];
   for (const group of groups) {
-    for (const each of [group, await get(`/apis/${group.name}`)])
+    for (const each of [group, await get(`/apis/${group.name}`)]) {
       expectFields(each, 'name versions');
+    }
     for (const version of group.versions) {
       expectFields(version, 'groupVersion version');
       paths.push(`/apis/${version.groupVersion}`);
@@ -172,8 +174,9 @@ it("has the fields that upstream's OpenAPI requires in each document", async () 
   for (const path of paths) {
     const list = (await get(path)) as { resources: Record<string, string>[] };
     expectFields(list, 'groupVersion resources');
-    for (const each of list.resources)
+    for (const each of list.resources) {
       expectFields(each, 'name singularName namespaced kind verbs');
+    }
   }
 });
 

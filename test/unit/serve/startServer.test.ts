@@ -29,20 +29,24 @@ describe('access', () => {
     const { get, etcd, server } = await serve();
     expect(server.url).toMatch(/^https:\/\/127\.0\.0\.1:/);
     const before = etcd.calls.length;
-    for (const path of ['/', '/healthz', '/version', '/apis', '/openapi/v3', MAPS])
-      for (const authorization of ['', `Bearer ${'0'.repeat(64)}`])
+    for (const path of ['/', '/healthz', '/version', '/apis', '/openapi/v3', MAPS]) {
+      for (const authorization of ['', `Bearer ${'0'.repeat(64)}`]) {
         expect((await get(path, { authorization })).code).toBe(401);
+      }
+    }
     expect(etcd.calls).toHaveLength(before);
   });
 
   it('refuses writes, logs, exec, OpenAPI, other users, protobuf and huge requests', async () => {
     const { get, open } = await serve();
-    for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
+    for (const method of ['POST', 'PUT', 'PATCH', 'DELETE']) {
       expect((await get(`${MAPS}/a`, {}, { method })).body.message).toContain('read-only');
-    for (const part of ['log', 'exec'])
+    }
+    for (const part of ['log', 'exec']) {
       expect((await get(`/api/v1/namespaces/shop/pods/a/${part}`)).body.message).toContain(
         `pods/${part} needs`,
       );
+    }
     expect(await readText(await open('/openapi/v3'))).toContain('no OpenAPI');
     expect((await get(MAPS, { 'impersonate-user': 'ann' })).code).toBe(403);
     expect((await get(MAPS, { accept: 'application/vnd.kubernetes.protobuf' })).code).toBe(406);
@@ -61,8 +65,9 @@ describe('access', () => {
       '/api/v1/cm',
       '/api/v1/%zz',
       `${MAPS}?continue=${Buffer.from(token).toString('base64url')}`,
-    ])
+    ]) {
       expect([400, 404], path).toContain((await get(path)).code);
+    }
     const selector = 'fieldSelector=metadata.namespace=../secrets/shop,metadata.name=db';
     expect((await get(`/api/v1/configmaps?${selector}`)).body.items).toEqual([]);
   });
@@ -96,10 +101,11 @@ describe('gets and lists', () => {
     expect((await get(path)).body).toEqual(whole);
     expect((await get(`${path}/status`)).body).toEqual(whole);
     expect((await get('/api/v1/pods', METADATA)).body.items).toEqual([partial]);
-    for (const [policy, object] of Object.entries({ '': partial, Object: whole, None: null }))
+    for (const [policy, object] of Object.entries({ '': partial, Object: whole, None: null })) {
       expect((await get(`${path}?includeObject=${policy}`, TABLE)).body.rows[0]?.object).toEqual(
         object,
       );
+    }
   });
 
   it("fails with the API server's Status", async () => {
@@ -120,8 +126,9 @@ describe('gets and lists', () => {
         details: { causes: [{ reason: 'ResourceVersionTooLarge' }] },
       },
       [`?continue=${token}`]: { code: 410, metadata: { continue: expect.any(String) as string } },
-    }))
+    })) {
       expect(await get(MAPS + rest)).toMatchObject({ code: status.code, body: status });
+    }
   });
 
   it('serves a past revision, and does not start at a future one', async () => {
@@ -134,8 +141,9 @@ describe('gets and lists', () => {
     const { get, put, etcd } = await serve({ showSecrets: true });
     put('configmaps/shop/db', secret);
     for (const [, pod] of storedPods(1)) etcd.store.put(utf8('/registry/configmaps/web/a'), pod);
-    for (const path of [MAPS, '/api/v1/namespaces/web/configmaps'])
+    for (const path of [MAPS, '/api/v1/namespaces/web/configmaps']) {
       expect((await get(path)).code).toBe(500);
+    }
   });
 
   it('answers 404 once a definition is deleted', async () => {
@@ -183,11 +191,12 @@ describe('gets and lists', () => {
 describe('Secrets', () => {
   it('refuses their content until it is asked for', async () => {
     const { get } = await serve();
-    for (const rest of ['?', '/db?', '/db/status?', '?watch=1', '?labelSelector=none'])
+    for (const rest of ['?', '/db?', '/db/status?', '?watch=1', '?labelSelector=none']) {
       for (const accept of [{}, TABLE]) {
         const { code, body } = await get(`${SECRETS}${rest}&includeObject=Object`, accept);
         expect([code, body.message]).toEqual([403, expect.stringContaining('--show-secrets')]);
       }
+    }
     const shown = await serve({ showSecrets: true });
     expect((await shown.get(`${SECRETS}/db`)).body).toMatchObject(secret);
   });
@@ -229,8 +238,9 @@ describe('Secrets', () => {
     put('configmaps/shop/db', secret);
     await shows('ERROR');
     expect(JSON.stringify(events)).not.toMatch(/aHVudGVy|masked/);
-    for (const accept of [{}, TABLE, METADATA])
+    for (const accept of [{}, TABLE, METADATA]) {
       expect((await get(MAPS, accept)).text).not.toMatch(/aHVudGVy|masked/);
+    }
   });
 
   it('hides the content and columns of a custom resource that is called secrets', async () => {

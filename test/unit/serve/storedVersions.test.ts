@@ -19,11 +19,12 @@ describe('built-in objects in several versions', () => {
 
   it('serves them all in the current version, without a warning', async () => {
     const { get, watch } = await serveCronJobs('v1beta1', 'v1');
-    for (const accept of [{}, TABLE, METADATA])
+    for (const accept of [{}, TABLE, METADATA]) {
       expect(await get('/apis/batch/v1/cronjobs', accept)).toMatchObject({
         code: 200,
         warning: '',
       });
+    }
     const { events, shows } = await watch('/apis/batch/v1/cronjobs?watch=1');
     await shows('ADDED', 'ADDED');
     for (const { object } of events) expect(object).toHaveProperty('apiVersion', 'batch/v1');
@@ -127,11 +128,12 @@ describe('a custom resource with a conversion webhook', () => {
     const { body } = await get(`${lamps('v1')}?limit=1`);
     expect(names(body)).toEqual(['new']);
     const next = `continue=${body.metadata['continue']}`;
-    for (const query of ['', next, 'watch=1'])
+    for (const query of ['', next, 'watch=1']) {
       for (const accept of [{}, TABLE]) {
         const { code, warning } = await get(`${lamps('v1')}?includeObject=Object&${query}`, accept);
         expect([code, warning]).toEqual([406, expect.stringContaining(COMMAND)]);
       }
+    }
   });
 
   it('ends a watch at a change in another version', async () => {
@@ -165,11 +167,12 @@ describe('a custom resource with a conversion webhook', () => {
       expect(names(body)).toEqual([name]);
       expect(warning).toContain(`some objects are stored as home.test/${other}"`);
     }
-    for (const selector of ['metadata.name!=old', 'metadata.name=new,spec.colour=red'])
+    for (const selector of ['metadata.name!=old', 'metadata.name=new,spec.colour=red']) {
       expect(await get(`${lamps('v1')}?fieldSelector=${selector}`)).toMatchObject({
         code: 200,
         warning: '',
       });
+    }
   });
 });
 

@@ -43,13 +43,14 @@ it('marks the default StorageClass', async () => {
 it('sorts FlowSchemas by their precedence', async () => {
   const { get, put } = await serve();
   const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
-  for (const [name, matchingPrecedence] of Object.entries({ a: 900, b: 10 }))
+  for (const [name, matchingPrecedence] of Object.entries({ a: 900, b: 10 })) {
     put(`flowschemas/${name}`, {
       apiVersion,
       kind: 'FlowSchema',
       metadata: { name },
       spec: { matchingPrecedence },
     });
+  }
   const { rows } = (await get(`/apis/${apiVersion}/flowschemas`, TABLE)).body;
   expect(rows.map(({ cells }) => cells[0])).toEqual(['b', 'a']);
 });

@@ -42,10 +42,11 @@ export class FakeFeed implements Feed {
         const event = this.queue.shift();
         if (event !== undefined) yield event;
         else if (this.failure !== undefined) throw this.failure;
-        else
+        else {
           await new Promise<void>((resolve) => {
             this.wake = resolve;
           });
+        }
       }
     } finally {
       this.ended = true;

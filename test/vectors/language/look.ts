@@ -177,8 +177,9 @@ function part(written: Encoded, selector: string, span: Span): string {
 /** Reads keys and values back from their spans. Empty ones have no characters to check. */
 function checkParts(written: Encoded, selector: string, requirement: SelectorRequirement): void {
   const { span, key, kind, keyLocation, valueLocations = [], values } = requirement;
-  if (!part(written, selector, span).includes(key))
+  if (!part(written, selector, span).includes(key)) {
     throw new Misplaced(`${key} is not in its span`);
+  }
   const texts = [
     keyLocation && [keyLocation, key],
     ...valueLocations.map((each, i) => [each, values[i]]),
@@ -202,8 +203,9 @@ function checkSelects(
   if (!form.isQuery) {
     const [selects, ...more] = site.alternatives ?? [];
     const isSame = selects?.labels === canonical.labels && selects.fields === canonical.fields;
-    if (!isSame || more.length > 0)
+    if (!isSame || more.length > 0) {
       throw new Error(`it selects ${JSON.stringify(site.alternatives)}`);
+    }
     return;
   }
   const request = file.queryDocument?.queries()[0]?.request;

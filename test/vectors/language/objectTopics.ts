@@ -83,8 +83,9 @@ const labelSelectorObject = ofObjects('label-selector-object', (vector, see, for
   if ('error' in expect && isUnknown(expect) && form.allowsUnknownOperator) {
     return new Unwritten('an access review may have operators that nobody knows');
   }
-  if ('error' in expect)
+  if ('error' in expect) {
     return { got: { isRefused: seen.errors.length > 0 }, expected: { isRefused: true } };
+  }
   return { got: selectedColumns(seen) };
 });
 
@@ -226,8 +227,9 @@ const nameValidation = ofObjects(
   ({ input, expect }, see, form) => {
     const value = text(input, 'value');
     const isKey = input['check'] === 'labelKey';
-    if (!isKey && input['check'] !== 'labelValue')
+    if (!isKey && input['check'] !== 'labelValue') {
       return new Unwritten('it is no part of a selector');
+    }
     const seen = see(labelsObject(new Map([isKey ? [value, 'x'] : ['k', value]])));
     if (seen instanceof Unwritten) return seen;
     const [first] = texts(expect, 'errors') ?? [];

@@ -111,8 +111,9 @@ const continueDecode = ofRequests(
   'continue-decode',
   ({ input, expect }, see, form) => {
     const token = text(input, 'token');
-    if (form === INSPECTOR)
+    if (form === INSPECTOR) {
       return inspected(token, text(input, 'keyPrefix'), 'errorDetail' in expect);
+    }
     if (token === '') return new Unwritten('an empty token is none');
     const seen = see({ limit: 5, continue: token });
     if (seen instanceof Unwritten) return seen;

@@ -253,8 +253,9 @@ const fieldMatch = ofTexts('field-match', ({ input }, see) => {
 const nameValidation = ofTexts('name-validation', ({ input, expect }, see) => {
   const value = text(input, 'value');
   const isKey = input['check'] === 'labelKey';
-  if (!isKey && input['check'] !== 'labelValue')
+  if (!isKey && input['check'] !== 'labelValue') {
     return new Unwritten('it is no part of a selector');
+  }
   const written = textOfRequirement(
     isKey
       ? { key: value, operator: 'exists', values: [] }

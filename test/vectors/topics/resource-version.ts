@@ -19,8 +19,9 @@ function parse(input: Columns): unknown {
 }
 
 function described(error: unknown): unknown {
-  if (!(error instanceof StoreError))
+  if (!(error instanceof StoreError)) {
     return { errorKind: 'Invalid', error: (error as Error).message };
+  }
   const base = { errorKind: kindOf(error), error: error.message };
   if (!isStoreError(error, 'tooLargeResourceVersion')) return base;
   const { status, reason, retryAfterSeconds, causes } = error;

@@ -19,8 +19,9 @@ const LINK = 'See the pages double: app=reports, limit 2';
 /** The user may list Pods, but not Events. */
 const onlyPods: ListScript = ({ query }, emit) => {
   const sentence = 'Listing events is forbidden.';
-  if (query.resource !== 'pods')
+  if (query.resource !== 'pods') {
     return Promise.reject(new FailureError({ code: 'etcd', sentence, status: 403 }));
+  }
   const rows = query.labelSelector ? served.shopRows.slice(24, 26) : served.shopRows;
   emit({ kind: 'rows', rows });
   emit({ kind: 'page', page: served.page(1, { rows: rows.length }), done: true });

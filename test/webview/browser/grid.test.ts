@@ -60,8 +60,9 @@ describe.skipIf(noBrowser)('the grid', () => {
       return keys;
     });
     const own = ['Control+a', 'Meta+a', 'Control+c', 'Control+Space', 'Control+f'];
-    for (const key of [...own, 'Control+b', 'Control+PageDown', 'F1', 'Space'])
+    for (const key of [...own, 'Control+b', 'Control+PageDown', 'F1', 'Space']) {
       await panel.page.getByRole('grid').press(key);
+    }
     await panel.textbox('labels').press('Control+z');
     expect(await heard.jsonValue()).toEqual(['b', 'PageDown', 'F1', ' ', 'z']);
   });
@@ -252,8 +253,9 @@ describe.skipIf(noBrowser)('the grid', () => {
     await show(data.rows(0, 8));
     const heads = panel.page.getByRole('columnheader');
     await panel.button('Columns').click();
-    for (const title of ['SIZE', 'IP', 'LABELS'])
+    for (const title of ['SIZE', 'IP', 'LABELS']) {
       await panel.page.getByRole('menuitemcheckbox', { name: title, exact: true }).click();
+    }
     await panel.page.keyboard.press('Escape');
     const titles = await heads.allInnerTexts();
     expect([titles.includes('SIZE'), titles.includes('NODE')]).toEqual([false, true]);

@@ -27,8 +27,9 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await keyboard.press('Enter');
     await panel.press('More');
     await panel.button('Pin').waitFor();
-    while (!(await panel.page.evaluate(() => document.activeElement?.id === 'pin')))
+    while (!(await panel.page.evaluate(() => document.activeElement?.id === 'pin'))) {
       await keyboard.press('Tab');
+    }
     await keyboard.press('Enter');
     await panel.page.getByText('Run another query to compare').waitFor();
     panel.host.list = data.threePages;
@@ -167,8 +168,9 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await expect.poll(() => panel.page.locator('.chart-box .bar').count()).toBe(7);
     await panel.tab('Token').click();
     await panel.page.getByText('The token of this run was not stored.').waitFor();
-    for (const method of ['list', 'measure', 'decodeToken'] as const)
+    for (const method of ['list', 'measure', 'decodeToken'] as const) {
       expect(panel.host.called(method)).toEqual([]);
+    }
     expect(panel.faults).toEqual([]);
   });
 

@@ -33,8 +33,9 @@ describe.skipIf(noBrowser)('report pages', () => {
   ])('%s fits every width and passes axe in every theme', async (name, kind, report) => {
     const { page, show, faults } = await open(kind);
     await show(report);
-    for (const fold of await page.locator('details:not([open]) > summary').elementHandles())
+    for (const fold of await page.locator('details:not([open]) > summary').elementHandles()) {
       await fold.press('Enter');
+    }
     for (const [index, theme] of themes.entries()) {
       const width = [400, 800, 1400][index % 3] ?? 0;
       await page.setViewportSize({ width, height: 600 });

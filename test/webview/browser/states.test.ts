@@ -80,8 +80,9 @@ describe.skipIf(noBrowser)('each state of the panel', () => {
     const shown = withPictures || inAllThemes.has(state.name) ? themes : themes.slice(0, 1);
     for (const [index, theme] of shown.entries()) {
       if (index > 0) await panel.setTheme(theme);
-      if (withPictures)
+      if (withPictures) {
         await panel.page.screenshot({ path: join(pictures, `${state.name}.${theme}.png`) });
+      }
       const violations = await violationsIn(panel, index > 0 ? ['color-contrast'] : undefined);
       found.push(...violations.map((violation) => `${theme}: ${violation}`));
     }

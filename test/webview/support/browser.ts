@@ -313,8 +313,9 @@ export async function openPanel(browser: Browser, options: OpenOptions = {}): Pr
   const { page } = tab;
   const { width = 1100, height = 720 } = options;
   const size = page.viewportSize();
-  if (size?.width !== width || size.height !== height)
+  if (size?.width !== width || size.height !== height) {
     await page.setViewportSize({ width, height });
+  }
   const faults: string[] = [];
   const waiting: Message[] = [];
   let delivery: Promise<void> = Promise.resolve();

@@ -112,8 +112,9 @@ export class ScriptedHost {
 
   /** Waits until every request that is not open-ended is answered. */
   async answered(): Promise<void> {
-    while ([...this.unanswered.values()].some((method) => !this.openEnded.has(method)))
+    while ([...this.unanswered.values()].some((method) => !this.openEnded.has(method))) {
       await new Promise((resolve) => setImmediate(resolve));
+    }
   }
 
   notify<N extends keyof PanelNotifications>(method: N, params: PanelNotifications[N]): void {

@@ -253,8 +253,9 @@ export const states: readonly PageState[] = [
     reach: async (panel) => {
       await runToEnd(panel);
       await panel.page.getByRole('grid').focus();
-      for (const key of ['ArrowDown', 'ArrowDown', 'ArrowRight'])
+      for (const key of ['ArrowDown', 'ArrowDown', 'ArrowRight']) {
         await panel.page.keyboard.press(key);
+      }
     },
   },
   {

@@ -61,8 +61,9 @@ const SHARED_LINK = 'Completion read labels meanwhile. Run again to time the lis
 
 function streamSentence(reads: readonly RunRequest[]): string {
   const drawingMs = sum(reads.map(({ outputMs = 0 }) => outputMs));
-  if (drawingMs > 0)
+  if (drawingMs > 0) {
     return `The stream's time includes ${duration(drawingMs)} of drawing its rows here.`;
+  }
 
   const hasTime = reads.some(({ durationMs }) => durationMs > 0);
   return hasTime ? `Streamed at ${rateText(reads)}, including waiting and decoding.` : '';
@@ -82,8 +83,9 @@ export function timeSpentBy(run: Run): TimeSpent | undefined {
   if (!isMeasured || requestsMade(run) !== null) return undefined;
 
   const note = reads.some(({ sharedLink }) => sharedLink) ? SHARED_LINK : undefined;
-  if (reads.some(({ chunks }) => chunks !== undefined))
+  if (reads.some(({ chunks }) => chunks !== undefined)) {
     return { sentence: note ?? streamSentence(reads) };
+  }
 
   const all = reads.map(timesOf);
   const totals = STAGES.map((stage) => [stage, sum(all.map((each) => each[stage]))]);

@@ -42,8 +42,9 @@ export function cheaperRun(
 
   // kubectl and --follow read the whole list, so a first page would show a gain that they never get.
   const follow = hasReadAll || client !== undefined;
-  if (name === 'pages' || name === 'largerPages')
+  if (name === 'pages' || name === 'largerPages') {
     return { label: 'Run', query: { ...query, limit: String(ADVISED_LIMIT) }, follow };
+  }
 
   // Without an API server, the run would read etcd all the same.
   if (name === 'resourceVersion0' && status.source.kind === 'context') {

@@ -197,8 +197,10 @@ export class Explainer {
   /** Reads a bounded sample from etcd. */
   measure(): void {
     // Clear the figures that a run or a command filled in, so that the sample takes their place.
-    if (this.store.state.explain.givenBy !== 'user' && this.store.state.explain.given.keys !== '')
+    if (this.store.state.explain.givenBy !== 'user' && this.store.state.explain.given.keys !== '') {
       this.store.dispatch({ type: 'givenByRun', given: undefined });
+    }
+
     this.store.dispatch({ type: 'explaining', measuring: true });
     this.ask(this.store.state, true, true);
   }
@@ -210,8 +212,10 @@ export class Explainer {
   /** Sets `follow`, so that the estimate also covers Fetch all pages. */
   private ask(state: PanelState, measure: boolean, now: boolean): void {
     this.known = etcdFacts(state.status);
-    if (!measure && state.explain.measuring)
+    if (!measure && state.explain.measuring) {
       this.store.dispatch({ type: 'explaining', measuring: false });
+    }
+
     this.asked = this.subjectOf(state);
     this.isUnanswered = false;
     const { query, given, inFile, inLog, run } = this.asked;

@@ -54,8 +54,9 @@ function matchPositions(rows: readonly LabelledRow[]): Map<string, number[]> {
   const positions = new Map<string, number[]>();
   for (const [index, { labels }] of rows.entries()) {
     for (const label of labels.map(([key, value]) => `${key}=${value}`)) {
-      if (VALID_LABEL.test(label))
+      if (VALID_LABEL.test(label)) {
         positions.set(label, [...(positions.get(label) ?? []), index + 1]);
+      }
     }
   }
 

@@ -33,8 +33,9 @@ export function warningEventsQuery(namespace: string, status: Connected): ListQu
 /** Suggests a label and limit that make the shown list's pages double, unless the user has used a label selector here. */
 export function doublingOffer(state: PanelState): ListQuery | undefined {
   const { run, status, history, connections, watch } = state;
-  if (run?.phase !== 'done' || status.state !== 'connected' || isElsewhere(run, status))
+  if (run?.phase !== 'done' || status.state !== 'connected' || isElsewhere(run, status)) {
     return undefined;
+  }
 
   // The rows of a watch are no longer those of the run.
   if (watch.rows || !isPlainList(run) || !getsBars(run, status)) return undefined;

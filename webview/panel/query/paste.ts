@@ -200,7 +200,9 @@ async function readFlags(rpc: PanelClient, query: ListQuery, flags: string): Pro
       : value !== plain.patch[name as keyof ListQuery],
   );
   const { context } = flagged;
-  if (changed.length === 0 && context === undefined)
+  if (changed.length === 0 && context === undefined) {
     return { problem: 'Its flags do not change the list.' };
+  }
+
   return { ...flagged, patch: Object.fromEntries(changed) };
 }

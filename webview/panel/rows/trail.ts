@@ -48,13 +48,14 @@ export class Trail {
     const nextName = links.replicaSets ? 'replicaSets' : 'events';
     const next = name === 'pods' ? links[nextName] : undefined;
     const offer = next && 'query' in next ? ({ name: nextName, ...next } as const) : undefined;
-    if ('query' in link)
+    if ('query' in link) {
       this.goTo(link.query, { isLink: true, next: offer, filter: link.filter ?? '' });
-    else
+    } else {
       this.store.dispatch({
         type: 'trouble',
         failure: { code: 'badRequest', sentence: link.whyNot },
       });
+    }
   }
 
   goTo(query: ListQuery, how: Partial<TrailStep> = { isLink: true }): void {
@@ -68,8 +69,10 @@ export class Trail {
     const steps = [...trail];
 
     // After a list that the user declined, the run that is still shown has its step already.
-    if (run && !isElsewhere(run, status) && trail.at(-1)?.query !== run.query)
+    if (run && !isElsewhere(run, status) && trail.at(-1)?.query !== run.query) {
       steps.push({ ...this.stepOf(run.query), ...place, query: run.query, follow: run.follow });
+    }
+
     this.show({ query, follow: false, filter: '', ...how }, steps.slice(-MAX_STEPS));
   }
 

@@ -53,8 +53,10 @@ export function afterPageTexts(run: Run, index: number): string[] {
   const expiry = expiryTexts(pages, pageMs, isEarlier);
 
   // Only the first paragraph is shown unfolded, so a warning about this run's pace joins it.
-  if (mayOutlastRevision(pages, pageMs))
+  if (mayOutlastRevision(pages, pageMs)) {
     return [`${rest} ${paceText(pageMs, pages)}`, ...expiry.slice(0, 1)];
+  }
+
   return [rest, ...expiry];
 }
 

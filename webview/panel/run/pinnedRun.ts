@@ -69,11 +69,13 @@ export const isPinned = (run: Run, pinned: PinnedFigures | null): boolean =>
 /** When the figures on the screen were read, if that was before a reload or they are from the history. */
 export function oldFiguresText(run: Run | null, pinned: PinnedFigures | null, now: number): string {
   const sentences = [];
-  if (run?.sentBy !== undefined)
+  if (run?.sentBy !== undefined) {
     sentences.push(`Sent by ${run.sentBy} at ${timeText(run.at, now)}.`);
-  else if (run?.past) sentences.push(`Old figures: read at ${timeText(run.at, now)}.`);
-  if (pinned?.run.past && !(run && isPinned(run, pinned)))
+  } else if (run?.past) sentences.push(`Old figures: read at ${timeText(run.at, now)}.`);
+  if (pinned?.run.past && !(run && isPinned(run, pinned))) {
     sentences.push(`The pinned run was read at ${timeText(pinned.run.at, now)}.`);
+  }
+
   return sentences.join(' ');
 }
 
@@ -98,8 +100,10 @@ function differenceText(before: number | undefined, now: number | undefined, les
   if (before === undefined || now === undefined) return UNKNOWN;
   if (now === before) return 'the same';
   if (now === 0 || before === 0) return now === 0 ? 'none at all' : 'none before';
-  if (now >= 2 * before)
+
+  if (now >= 2 * before) {
     return `${ratioText(now / before)} times as ${less === 'less' ? 'much' : 'many'}`;
+  }
 
   // A gain must not be rounded to all.
   const share = shareText(Math.min(Math.abs(now - before), 0.99 * before), before);
@@ -159,26 +163,38 @@ export function largestReplyText(pinned: PinnedFigures, now: PinnedFigures): str
 export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   const sentences = [];
   const [before, after] = [pinned.run, now.run];
-  if (!isSameSource(before, after))
+  if (!isSameSource(before, after)) {
     sentences.push(
       `The runs are from different connections: ${before.connection} and ${after.connection}.`,
     );
-  if (before.served !== after.served)
+  }
+
+  if (before.served !== after.served) {
     sentences.push(
       "One run counts etcd's requests and stored bytes, the other an API server's requests and JSON.",
     );
-  if (before.served && !after.served && pinned.pages.length > 0)
+  }
+
+  if (before.served && !after.served && pinned.pages.length > 0) {
     sentences.push("The pinned run's bars are worked out, not measured.");
+  }
+
   const keepsRows =
     before.query.resource === after.query.resource && pinned.returned === now.returned;
-  if (keepsRows && before.query.namespace === '' && after.query.namespace !== '')
+  if (keepsRows && before.query.namespace === '' && after.query.namespace !== '') {
     sentences.push('A list in one namespace would miss later matches elsewhere.');
+  }
+
   const workedOut = [pinned, now].find(({ lane }) => isKnown(lane) && lane.is !== 'measured');
-  if (workedOut)
+  if (workedOut) {
     sentences.push(
       `The API server's ${workedOut.scanned === undefined ? 'keys' : 'scans'} are worked out, not measured.`,
     );
-  if (before.phase === 'stopped' || after.phase === 'stopped')
+  }
+
+  if (before.phase === 'stopped' || after.phase === 'stopped') {
     sentences.push('A run that was stopped shows only a part of its cost.');
+  }
+
   return sentences;
 }

@@ -445,8 +445,10 @@ export function progressOf(run: Run): RunProgress {
   let durationMs = 0;
   const requests = run.served ? run.pages : run.requests.filter((request) => !isOwnRead(request));
   for (const request of requests) {
-    if ('operation' in request && !countingOperations.has(request.operation))
+    if ('operation' in request && !countingOperations.has(request.operation)) {
       fetched += request.keys;
+    }
+
     size += bytesSoFar(request);
     durationMs += request.durationMs;
   }

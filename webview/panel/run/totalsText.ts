@@ -45,12 +45,14 @@ export function rowsText(run: Run): string {
   const count = run.past ? (run.total?.returned ?? 0) : run.rowCount;
   const rows = counted(count, 'row');
   if (isRunning(run)) return run.follow ? `${rows} · loading` : `${rows} so far`;
-  if (run.past)
+
+  if (run.past) {
     return joined([
       rows,
       unfinishedText(run),
       `from ${run.sentBy ?? 'history'} (${run.connection})`,
     ]);
+  }
 
   if (run.phase === 'stopped') {
     // Stop can come between a match and the sending of its row.

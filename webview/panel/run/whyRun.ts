@@ -137,8 +137,9 @@ const ON_SNAPSHOT = 'This run read a snapshot file, in the way that an API serve
 
 function streamText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string {
   const chunks = reads[0]?.chunkSizes?.length ?? reads[0]?.chunks ?? 0;
-  if (reads.length === 1 && chunks <= 1)
+  if (reads.length === 1 && chunks <= 1) {
     return `${etcdSent(run)} the keys as a stream of one chunk.`;
+  }
 
   const largest = `no reply was larger than ${bytesText(total.largestReplyBytes)}`;
   if (reads.length > 1) return `${etcdSent(run)} the keys as streams, and ${largest}.`;

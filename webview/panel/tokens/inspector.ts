@@ -118,8 +118,9 @@ export class TokenInspector {
   private ask(question: TokenForm | string, cancellation: CancellationToken): Promise<TokenFacts> {
     const { query, run, status, token } = this.store.state;
     const { resource, namespace } = { ...query, ...token.origin };
-    if (typeof question !== 'string')
+    if (typeof question !== 'string') {
       return this.rpc.call('encodeToken', { ...question, resource, namespace });
+    }
 
     const askEtcd = status.state === 'connected' && !isRunning(run);
     return this.rpc.call(

@@ -70,8 +70,9 @@ export async function explainScript(
   const explain = ({ place, explainer }: Found): ScriptRequest => {
     const { elsewhere } = place;
     const isOurs = elsewhere?.by === 'context' && elsewhere.name === connection.context?.name;
-    if (elsewhere === undefined || isOurs)
+    if (elsewhere === undefined || isOurs) {
       return { ...explainer(facts), place: { ...place, elsewhere: undefined } };
+    }
 
     // Our source's counts say nothing about another cluster.
     return { ...explainer({ ...facts, stored: new Map() }), place };
@@ -104,8 +105,10 @@ class RequestReader {
     }
 
     const taken = new Set([...gets, ...mentions].map(({ line }) => line));
-    for (const { line, lastLine } of others)
+    for (const { line, lastLine } of others) {
       for (let each = line; each <= lastLine; each++) taken.add(each);
+    }
+
     this.addQueryLines(text, taken);
   }
 
@@ -131,8 +134,9 @@ class RequestReader {
     for (const query of document.queries()) {
       const { line } = lines.positionAt(query.anchor.start);
       const isTaken = query.form === 'kubectl' || takenLines.has(line);
-      if (!isTaken)
+      if (!isTaken) {
         this.addOther(query, document, text, { line, written: requestHeading(text, query) });
+      }
     }
   }
 

@@ -59,8 +59,9 @@ export async function measureScript(
         first.request.facts,
         options,
       );
-      for (const { request, asked } of lists)
+      for (const { request, asked } of lists) {
         if (sample) measured.set(request, withSample(request, asked, sample));
+      }
     } catch (error) {
       context.signal.throwIfAborted();
 
@@ -75,8 +76,10 @@ export async function measureScript(
   }
 
   const left = groups.slice(MAX_SAMPLES).flat();
-  if (left.length > 0)
+  if (left.length > 0) {
     warn(context, `no sample for ${linesOf(left)}: a script gets at most ${MAX_SAMPLES}`);
+  }
+
   return priced.map((request) => measured.get(request) ?? request);
 }
 

@@ -17,18 +17,23 @@ export function remarksOn({ place: { loop, elsewhere }, asked }: PricedRequest):
   const remarks: string[] = [];
   if (loop !== undefined) remarks.push(`the cost is ${loopText(loop)}`);
   if (elsewhere) remarks.push(`${elsewhereText(elsewhere)}, so it is not measured`);
-  if (rangeOf(asked)?.isNamespaceUnknown)
+  if (rangeOf(asked)?.isNamespaceUnknown) {
     remarks.push(
       'the namespace is unknown, so any figure is an upper bound: that of all namespaces',
     );
-  if (asked && !asked.named && hasUnknownSelector(asked))
+  }
+
+  if (asked && !asked.named && hasUnknownSelector(asked)) {
     remarks.push(`a selector has a variable (${STAND_IN}), so the rows are not counted`);
+  }
+
   return remarks;
 }
 
 function elsewhereText(elsewhere: Elsewhere): string {
-  if (elsewhere.by === 'switch')
+  if (elsewhere.by === 'switch') {
     return `line ${elsewhere.line} changes the cluster or namespace before it`;
+  }
 
   const word = elsewhere.by === 'word' ? cellText(elsewhere.word) : '--context';
   return `with ${word} it may read another cluster`;

@@ -69,8 +69,9 @@ export function leadingLines(ranked: readonly RankedRequest[]): string[] {
   if (rival) lines.push(`Could lead: ${leaderText(rival)}`);
 
   const uncounted = onEtcd.filter(({ keys }) => keys === undefined);
-  if (uncounted.length > 0 && first.keys !== undefined)
+  if (uncounted.length > 0 && first.keys !== undefined) {
     lines.push(`No figure, so not compared: ${linesText(uncounted.map(({ line }) => line))}`);
+  }
 
   const inLoop = lists.find(({ request }) => request.place.loop !== undefined);
   const loop = inLoop?.request.place.loop;
@@ -79,8 +80,9 @@ export function leadingLines(ranked: readonly RankedRequest[]): string[] {
 }
 
 function serverLine(facts: ServerFacts): string {
-  if (!isVersionKnown(facts))
+  if (!isVersionKnown(facts)) {
     return 'For Kubernetes since 1.34; for another, set --kubernetes-version:';
+  }
 
   const settings = facts.origins.watchCache.kind === 'assumed' ? 'default settings' : 'its flags';
   return `For ${serverText(facts)}, with ${settings}:`;

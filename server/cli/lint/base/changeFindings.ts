@@ -123,17 +123,20 @@ function findingOf(
   );
   const also = affected.filter((it) => it !== titleOf(change));
   if (also.length > 0) sentences.push(`The change also affects ${firstOf(also)}.`);
-  if (after.forcedBy !== undefined)
+  if (after.forcedBy !== undefined) {
     sentences.push(
       `Flux may then recreate the workload, since ${copy.nameOf(after.forcedBy)} has force: true.`,
     );
-  if (change.hasOldComment)
+  }
+
+  if (change.hasOldComment) {
     sentences.push('That revision has the same ignore comment, so it does not count.');
+  }
 
   let advice: string | undefined;
-  if (isInBase(change))
+  if (isInBase(change)) {
     advice = `If ${after.build ? buildOf(change) : 'this file'} is applied by itself:`;
-  else if (after.build && after.build !== change.path) advice = `In ${buildOf(change)}:`;
+  } else if (after.build && after.build !== change.path) advice = `In ${buildOf(change)}:`;
 
   const message = forAnyRelease(sentences.join(' '), after.object);
   return { ...diagnostic(CODE, message, span), advice, severity: severityOf(change) };

@@ -23,8 +23,9 @@ export class ChangedFiles {
   constructor(private readonly copy: RevisionCopy) {
     const { entries } = copy.revision;
     this.entries = new Map(entries.map((entry) => [entry.name, entry]));
-    for (const each of entries.flatMap(({ name }) => withParents(name)))
+    for (const each of entries.flatMap(({ name }) => withParents(name))) {
       if (each !== '.') cached(this.children, posix.dirname(each), () => new Set()).add(each);
+    }
   }
 
   /** Whether anything at or below a name was added, edited or deleted. True if we cannot tell. */
@@ -68,8 +69,9 @@ export class ChangedFiles {
   }
 
   private differsFrom({ name, id, type }: TreeEntry, path: string, stats: Stats): boolean {
-    if (type === 'submodule')
+    if (type === 'submodule') {
       return !this.copy.revision.unfollowed.some((it) => it.name === name && it.id === id);
+    }
 
     if (type === 'link') {
       const isSameLink = stats.isSymbolicLink() && hasId(readlinkSync(path, 'buffer'), id);

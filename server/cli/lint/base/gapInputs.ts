@@ -24,8 +24,10 @@ export class GapInputs {
   of(path: string): string[] {
     const charts = withParents(path).filter((it) => isBelow(this.root, it) && isChart(it));
     const inputs = new Set([path, ...charts, ...charts.flatMap(this.valuesOf)]);
-    for (const each of inputs)
+    for (const each of inputs) {
       for (const input of cached(this.named, each, () => this.namedBy(each))) inputs.add(input);
+    }
+
     return [...inputs];
   }
 
@@ -70,8 +72,9 @@ function localDependencies(chart: string): string[] {
 function textsIn(value: unknown): string[] {
   const all = new Set([value]);
   for (const each of all) {
-    if (typeof each === 'object' && each !== null)
+    if (typeof each === 'object' && each !== null) {
       for (const part of Object.values(each)) all.add(part);
+    }
   }
 
   return [...all].filter((each) => typeof each === 'string');

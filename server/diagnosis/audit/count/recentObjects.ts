@@ -64,8 +64,9 @@ export class RecentObjects {
     }
 
     // If the example read repeats that of an earlier period, assume that all reads repeat.
-    if (shape.kind !== 'write')
+    if (shape.kind !== 'write') {
       return this.extendRun(row, shape, object, at, 1) > 1 ? count : undefined;
+    }
 
     // Served creates without a name each make a new object, so none repeats.
     const hasGeneratedNames =

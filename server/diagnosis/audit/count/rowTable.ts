@@ -75,8 +75,9 @@ export class RowTable {
     if (groups !== undefined && groups !== sender.lastGroups) {
       const known = sender.program.groups;
       sender.lastGroups = copied(limited(groups));
-      if (groups !== '' && known.size < MAX_USERS_WITH_GROUPS)
+      if (groups !== '' && known.size < MAX_USERS_WITH_GROUPS) {
         known.set(limited(user), sender.lastGroups);
+      }
     }
 
     if (address === '' || address === sender.lastAddress) return sender;

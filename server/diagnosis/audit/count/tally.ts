@@ -81,8 +81,10 @@ export class RequestTally implements JoinedRequests {
 
   add(request: LoggedRequest): void {
     this.logEnd = Math.max(this.logEnd, endOf(request));
-    if (request.id === '' && request.stage === 'RequestReceived' && !request.counted)
+    if (request.id === '' && request.stage === 'RequestReceived' && !request.counted) {
       this.hasStartsWithoutId = true;
+    }
+
     this.joiner.add(request);
   }
 
@@ -310,15 +312,18 @@ export class RequestTally implements JoinedRequests {
   private addNames(row: TallyRow, counted: Counted): void {
     const { request, shaped, outcome, count } = counted;
     const { shape, name, object } = shaped;
-    if (shape.scope !== 'object' || shape.kind === 'write')
+    if (shape.scope !== 'object' || shape.kind === 'write') {
       this.addNamespaces(row.namespaces, counted);
+    }
+
     if (outcome !== 'served' || (shape.kind !== 'write' && shape.kind !== 'get')) return;
 
     // The URI of our queries' rows is only an example.
     if (request.counted?.isJoined === true) {
       const { target, targetWrites } = request.counted;
-      if (target !== '' && targetWrites > 0)
+      if (target !== '' && targetWrites > 0) {
         row.addObject(copied(limited(target)), Math.min(count, targetWrites));
+      }
     } else if (name !== '') row.addObject(limited(object), count);
   }
 
@@ -383,8 +388,10 @@ function impliedReason(
   if (code === 403 && user === 'system:anonymous') reason = reasonById('no-credentials');
 
   // Admission refuses only writes.
-  if (code === 403 && user.startsWith('system:node:') && isRead(shape))
+  if (code === 403 && user.startsWith('system:node:') && isRead(shape)) {
     reason = reasonById('node-forbidden');
+  }
+
   return reason && { reason, name: '' };
 }
 

@@ -172,8 +172,9 @@ function skipEvents({ ranked, program, hasFinding }: AdviceInput): AuditAdvice |
 
 /** Advises `--history-max`: Helm reads every stored revision of a release, and each holds the whole chart. */
 function keepLessHistory({ ranked, hasFinding }: AdviceInput): AuditAdvice | undefined {
-  if (!hasFinding || !/(?:^|,)owner=helm(?:,|$)/.test(ranked.row.shape.labelSelector))
+  if (!hasFinding || !/(?:^|,)owner=helm(?:,|$)/.test(ranked.row.shape.labelSelector)) {
     return undefined;
+  }
 
   return advice(
     'Keep fewer revisions of its Helm releases with --history-max, or run it less often.',
@@ -209,8 +210,10 @@ const FIND_RESTARTS =
 
 function stopRelisting(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program } = input;
-  if (program.category === 'tool' || !isRepeated(input) || !isOfInformer(ranked, program))
+  if (program.category === 'tool' || !isRepeated(input) || !isOfInformer(ranked, program)) {
     return undefined;
+  }
+
   return advice(FIND_RESTARTS, savingsText(ranked, countInformers(ranked, program)));
 }
 
@@ -220,8 +223,9 @@ export const startsOver = (input: AdviceInput): boolean =>
 
 function startSlowly(input: AdviceInput): AuditAdvice | undefined {
   const { program, ranked, hasFinding } = input;
-  if (!hasFinding || program.instances < MANY_INSTANCES || !isStartUp(ranked, program))
+  if (!hasFinding || program.instances < MANY_INSTANCES || !isStartUp(ranked, program)) {
     return undefined;
+  }
 
   return advice(
     'Start its copies a few at a time.',
@@ -234,8 +238,9 @@ function useCache({ ranked, model, program }: AdviceInput): AuditAdvice | undefi
   const { request, price, row } = ranked;
 
   // Skip tools: kubectl has no flag for `resourceVersion=0`.
-  if (!request || !readsEtcd(ranked) || !row.shape.hasQuery || program.category === 'tool')
+  if (!request || !readsEtcd(ranked) || !row.shape.hasQuery || program.category === 'tool') {
     return undefined;
+  }
 
   const stale = { ...request, resourceVersion: '0', resourceVersionMatch: '' };
   const { way } = model.cost({ ...stale, from: { kind: 'beginning' } });
@@ -271,8 +276,11 @@ function narrowList({ ranked, hasFinding }: AdviceInput): AuditAdvice | undefine
 
   // Pages make a repeated list no cheaper.
   if (!readsEtcd(ranked) || !shape.hasQuery || hasFinding) return undefined;
-  if (hasSelector(shape) && canUseNamespace(ranked))
+
+  if (hasSelector(shape) && canUseNamespace(ranked)) {
     return advice('Ask for one namespace, to read fewer keys.');
+  }
+
   return shape.limit === '0' ? advice('Read it in pages, with limit=500.') : undefined;
 }
 
@@ -317,8 +325,11 @@ function writesAdviceText(
 ): string {
   if (hasRivals) return 'They probably undo each other, so let only one of them own these fields.';
   if (category === 'kubernetes') return isEvents(shape) ? ADVICE.fixEvents : FIND_WORKLOAD.change;
-  if (isAmplified && processed < FEW_REQUESTS)
+
+  if (isAmplified && processed < FEW_REQUESTS) {
     return 'Look at why the controllers cannot finish this change, such as Pods that fail at once.';
+  }
+
   if (isAmplified) return 'Make these changes less often, or in smaller steps.';
   if (isEvents(shape)) return ADVICE.recordLess;
   if (shape.resource === LEASES) return ADVICE.renewLess;
@@ -347,10 +358,13 @@ export function adviseThrottled(
   { category }: RankedProgram,
   { isStorm, culprit }: { readonly isStorm: boolean; readonly culprit?: string | undefined },
 ): AuditAdvice {
-  if (culprit !== undefined)
+  if (culprit !== undefined) {
     return advice(`Reduce the load of ${culprit}, or separate the two with a FlowSchema.`);
-  if (!isStorm)
+  }
+
+  if (!isStorm) {
     return advice('Find who takes the seats of its priority level, and check that it has enough.');
+  }
 
   return category === 'kubernetes'
     ? FIND_WORKLOAD
@@ -373,8 +387,9 @@ export function adviseRefused(status: number, ranked: RankedRow): AuditAdvice {
 
 /** Advice for requests that get 403. Admission sees only writes, and refuses them with the same code as authorization. */
 function adviseForbidden(verb: string, spansNamespaces: boolean): string {
-  if ((verb === 'list' || verb === 'watch') && spansNamespaces)
+  if ((verb === 'list' || verb === 'watch') && spansNamespaces) {
     return 'Check its credentials, and narrow its informer to the namespaces that it may read.';
+  }
 
   return ['get', 'list', 'watch'].includes(verb)
     ? 'Check its credentials and whether it should read this, and make it wait between tries.'

@@ -29,8 +29,10 @@ export function fitTitle(name: string, action: string, ...details: string[]): st
     ...wordsOf(nameWords.length > room ? `${nameWords.slice(0, room).join(' ')}…` : name),
     ...wordsOf(action),
   ];
-  for (const detail of details.map(wordsOf))
+  for (const detail of details.map(wordsOf)) {
     if (words.length + detail.length <= MAX_TITLE_WORDS) words.push(...detail);
+  }
+
   return words.slice(0, MAX_TITLE_WORDS).join(' ');
 }
 

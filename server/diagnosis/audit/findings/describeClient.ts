@@ -117,8 +117,10 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
 
 /** Whether these are gets, most of them served, for which a counted log shows neither objects nor repeats. */
 function hasUnknownObjects({ demand: { mostAdded }, rows, ranked }: MainRequests): boolean {
-  if (mostAdded.kind !== 'get' || mostAdded.resource === '' || ranked.row.objects.size > 0)
+  if (mostAdded.kind !== 'get' || mostAdded.resource === '' || ranked.row.objects.size > 0) {
     return false;
+  }
+
   return isMostOf(rows.filter(wasServed), rows) && rows.every(({ again }) => again === undefined);
 }
 
@@ -142,8 +144,9 @@ function loadEvidence(main: MainRequests, { diagnosis }: FindingContext): string
 
 function durationEvidence({ demand, rows }: MainRequests): string {
   const [{ traffic, rows: during }] = demand.comparedTraffic;
-  if (traffic.kind === 'list' && rows.every(({ timed }) => timed === 0))
+  if (traffic.kind === 'list' && rows.every(({ timed }) => timed === 0)) {
     return ' The log has no duration for it, so this is a rough estimate.';
+  }
 
   const ms = meanMs(rows.filter(wasServed));
   if (Number.isNaN(ms)) return '';
@@ -473,8 +476,9 @@ function objectsTitle({ shape }: RankedRow, object: MainObject | undefined, coun
 }
 
 function writesText({ shape }: RankedRow, object: MainObject | undefined, count: number): string {
-  if (object === undefined)
+  if (object === undefined) {
     return `sends ${counted(count, writeNounOf(shape))}, ${shape.verb} ${targetText(shape)}`;
+  }
 
   const target = shape.subresource === 'scale' ? shape.resource : targetText(shape);
   const action = `${verbText(shape)} ${target}`;

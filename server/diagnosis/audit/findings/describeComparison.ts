@@ -21,8 +21,11 @@ export function traitNamer({ cause, programOf, anonymizer }: CauseContext): Trai
     // We choose the values of these traits, so they hold no names.
     if (kind === 'access' || kind === 'source' || kind === 'origin') return value;
     if (anonymizer === undefined) return maskNamedSecrets(maskSecrets(value));
-    if (kind === 'resource' || kind === 'namespace' || kind === 'user')
+
+    if (kind === 'resource' || kind === 'namespace' || kind === 'user') {
       return anonymizer[kind](value);
+    }
+
     if (kind === 'apiGroup') return anonymizer.replace('group', value, PUBLIC_GROUPS);
     if (kind === 'group') return anonymizer.replace('users', value, PUBLIC_USERS);
     if (kind === 'verb') return anonymizer.replace(kind, value, PUBLIC_VERBS);

@@ -165,8 +165,10 @@ function causeText(context: CauseContext): string {
     case 'stated': {
       const { askedFor } = cause.stated.reason;
       const askers = fewVictims(cause).map((each) => briefName(context.programOf(each)));
-      if (askedFor === undefined || askers.length === 0)
+      if (askedFor === undefined || askers.length === 0) {
         return titleOf(cause.stated, wording, countSenders(symptomsOf(cause)));
+      }
+
       return `${listText(askers)} ${askers.length > 1 ? 'ask' : 'asks'} for ${askedFor}`;
     }
     case 'restart':
@@ -174,8 +176,9 @@ function causeText(context: CauseContext): string {
     case 'victim':
       return victimText(cause, context);
     default: {
-      if (cause.isolated && cause.clue !== 'compared')
+      if (cause.isolated && cause.clue !== 'compared') {
         return isolatedText(cause.isolated, traitNamer(context));
+      }
 
       // A rise shows only against an earlier time, and would not explain a slow webhook.
       const showsRises =

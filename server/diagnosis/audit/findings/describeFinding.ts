@@ -129,8 +129,9 @@ function describeLocated(cause: ServerCause, context: CauseContext): UntimedFind
 
   // If writes wait for a webhook and a scrape names a slow one, that is no longer a guess.
   const isAdmission = kind === 'webhook' && isolated?.areAllWrites !== false;
-  if (isAdmission && reason && context.model.facts.slowWebhook !== undefined)
+  if (isAdmission && reason && context.model.facts.slowWebhook !== undefined) {
     return describeStated(statedCause(statedReason(reason), symptom.episode, symptom), context);
+  }
 
   const described = describeServerCause(cause, wordingOf(context));
   const figures = [...timeoutFigures(context), ...described.figures];

@@ -37,16 +37,18 @@ export function describeFlow(
   if (traffic.isThrottledElsewhere === true) return { evidence: [] };
 
   const flow = flowDuring(traffic, episode, input);
-  if (flow === undefined)
+  if (flow === undefined) {
     return { evidence: [input.flowOf?.(traffic) ? WRITTEN_LATER : NO_LEVELS] };
+  }
 
   const schemaName = (name: string): string => anonymizer?.flowSchema(name) ?? name;
   const flowSchema = schemaName(flow.schema);
   const priorityLevel = anonymizer?.priorityLevel(flow.level) ?? flow.level;
   const names = { flowSchema, priorityLevel };
   const place = `FlowSchema ${flowSchema}, priority level ${priorityLevel}`;
-  if (flow.writtenAt === undefined)
+  if (flow.writtenAt === undefined) {
     return { names, figure: place, evidence: [`The log has the throttled requests in ${place}.`] };
+  }
 
   const figure = `${place}, as of today`;
   const matches = `By today's FlowSchemas, the throttled requests match ${place}.`;

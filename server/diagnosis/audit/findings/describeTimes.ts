@@ -43,8 +43,10 @@ export function whenText(episode: Episode, context: CauseContext): string {
   const [from, to] = [time(since), time(until)];
   const goesOn = !isToEnd && isOngoing(context) ? '; the last goes on' : '';
   const more = all.length > 1 ? ` (the worst of ${counted(all.length, 'episode')}${goesOn})` : '';
-  if (isFromStart && isToEnd)
+  if (isFromStart && isToEnd) {
     return `, for the whole ${wholeText(context)} (since ${from} UTC or earlier)`;
+  }
+
   if (isFromStart) return `, from the start of the ${wholeText(context)} until ${to} UTC${more}`;
   return (isToEnd ? `, since ${from} UTC` : betweenText(from, to)) + more;
 }

@@ -99,12 +99,13 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
     figures,
     behavior: `${throttled} in ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
   } as const;
-  if (traffic.isThrottledElsewhere === true)
+  if (traffic.isThrottledElsewhere === true) {
     return {
       ...card,
       titleParts: [throttled, 'behind the API server'],
       advice: advice(LOOK_BEHIND),
     };
+  }
 
   const program = context.programOf(traffic);
   const seconds = Math.max(1, lengthOf(symptom.episode) / 1000);

@@ -86,8 +86,10 @@ function countObjects({ traffic, rows }: Affected, { rowOf }: FindingContext): M
 
   // The counts of the whole log give a second lower bound, and a query's rows have only these.
   const atOtherTimes = countOf(traffic.rows.filter(wasServed)) - countOf(rows.filter(wasServed));
-  for (const [name, count] of rowOf(traffic).row.objects)
+  for (const [name, count] of rowOf(traffic).row.objects) {
     counts.set(name, Math.max(counts.get(name) ?? 0, count - atOtherTimes));
+  }
+
   return counts;
 }
 

@@ -116,9 +116,9 @@ function whoText(program: RankedProgram, origin: Origin): string {
   ): string =>
     others.length === 0 ? first : `${counted(others.length + 1, one, many)} (${first}, …)`;
   const parts: string[] = [];
-  if (impersonators.length > 0)
+  if (impersonators.length > 0) {
     parts.push(`as ${sample(impersonators, 'account')} for ${sample(users, 'user')}`);
-  else if (users.length > 0) parts.push(`as ${sample(users, 'account')}`);
+  } else if (users.length > 0) parts.push(`as ${sample(users, 'account')}`);
   if (addresses.length > 0) parts.push(`from ${sample(addresses, 'address', 'addresses')}`);
   if (origin.workload !== undefined) parts.push(`in Pods of ${origin.workload}`);
   return parts.length === 0 ? '' : `It calls ${parts.join(', ')}.`;

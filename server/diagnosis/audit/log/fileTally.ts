@@ -147,13 +147,13 @@ export class FileTally {
 
     this.marks++;
     const known = this.skips.get(kind);
-    if (known === undefined)
+    if (known === undefined) {
       this.skips.set(kind, {
         count,
         line: this.line,
         ...(columns && { columns: shortNames(columns) }),
       });
-    else known.count += count;
+    } else known.count += count;
   }
 
   read(name: FileName): ReadLog | undefined {

@@ -103,8 +103,10 @@ export class JsonDocument {
     for (const open of this.open) this.dropUsedCount(open);
 
     // The requests that an inner bucket holds belong to the counts around it too.
-    if (this.mayBeInBucket())
+    if (this.mayBeInBucket()) {
       for (const outer of this.open.slice(0, -1)) delete outer.members.doc_count;
+    }
+
     const { marks } = finder.tally;
     const isEvent = this.open.some(({ isArray, members, cells, last }, level) => {
       if (!isArray && finder.take(members, true)) return true;
@@ -294,8 +296,9 @@ function nameToKeep(
   isGroups: boolean,
 ): string | undefined {
   if (parent.isArray) {
-    if (isGroups && typeof value === 'string' && parent.size + size <= MAX_GROUPS_SIZE)
+    if (isGroups && typeof value === 'string' && parent.size + size <= MAX_GROUPS_SIZE) {
       return String(parent.length - 1);
+    }
 
     const isAddress = typeof value === 'string' && size <= MAX_ADDRESS_LENGTH;
     return isAddress && parent.size === 0 ? '0' : undefined;

@@ -72,8 +72,10 @@ const quoted = (names: readonly string[] = [], link: string): string =>
 
 function describeEmpty(query: QueryState | undefined): string {
   const { status = 'Complete', scanned } = query ?? {};
-  if (status === 'Running' || status === 'Scheduled')
+  if (status === 'Running' || status === 'Scheduled') {
     return 'the query is still running; fetch its results again until the status is Complete';
+  }
+
   if (status !== 'Complete') return 'the query ended before it had a result; choose a shorter time';
   if (scanned === 0) return 'the query found no events at all; check the log group and the time';
 

@@ -72,8 +72,9 @@ export class RequestFinder {
 
     // A shipper's record around an event may have a count and a user of its own.
     const isCounted = row?.isCounted === true && !Object.values(fields).some(holdsRequest);
-    if (isCounted || isTotalsTable(Object.keys(fields)))
+    if (isCounted || isTotalsTable(Object.keys(fields))) {
       return !isCut && this.takeCounted(fields, row);
+    }
 
     if (row?.cells.has('requesturi') === true) this.tally.ignoreColumns(row.unused);
 
@@ -83,8 +84,10 @@ export class RequestFinder {
     for (const [form, read] of FORMS) {
       const request = read(fields);
       if (request === undefined) continue;
-      if (isCut && (form === 'etcd' || (request.agent === '' && request.code === undefined)))
+
+      if (isCut && (form === 'etcd' || (request.agent === '' && request.code === undefined))) {
         return false;
+      }
 
       const needsCount = this.tally.hasCounts || this.hasCountColumn;
 
@@ -150,9 +153,9 @@ export class RequestFinder {
     else if (row?.isLaterStep === true) this.tally.skip('range-of-counts');
     else if (request !== undefined) this.addCounted(request, row);
     else if (totals !== undefined) this.tally.addTotals(totals);
-    else if (unused.length > 0 && cells?.has('requests') === false)
+    else if (unused.length > 0 && cells?.has('requests') === false) {
       this.tally.skip('unclear-count', unused);
-    else this.takeSender(cells);
+    } else this.takeSender(cells);
     return true;
   }
 
@@ -171,9 +174,9 @@ export class RequestFinder {
     if (counted?.isJoined === false) this.tally.ignoreColumns(row?.unused ?? []);
     if (row?.isRounded === true) this.tally.skip('rounded-count');
     if (!uri.includes('/') && labels.some(isTotalLabel)) this.tally.skip('total-row');
-    else if (labels.length > 0 && (!uri.includes('/') || labels.some((each) => OTHER.test(each))))
+    else if (labels.length > 0 && (!uri.includes('/') || labels.some((each) => OTHER.test(each)))) {
       this.tally.skip('not-broken-down', undefined, counted?.count);
-    else this.tally.add(request, 'counted');
+    } else this.tally.add(request, 'counted');
   }
 
   private searchArray(array: readonly unknown[], depth: number): void {

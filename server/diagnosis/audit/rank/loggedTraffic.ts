@@ -190,8 +190,9 @@ function endsAtOnce(
     shape.kind !== 'watch' ||
     !shape.hasQuery ||
     shortWatches < Math.max(AFFECTED.count, series.total() / 2)
-  )
+  ) {
     return false;
+  }
 
   const lists = siblings.filter(({ row }) => row.shape.verb === 'list');
   return (

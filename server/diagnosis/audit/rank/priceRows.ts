@@ -85,8 +85,9 @@ export function planRow(row: TallyRow, walks: Walks, model: CostModel): PricedRo
   const request = requestOf(shape.verb, row.uri, shape.hasQuery);
 
   // A row from etcd's own log has read etcd, whatever the model would say.
-  if (row.slow.etcd > 0)
+  if (row.slow.etcd > 0) {
     return { ...plain, request, way: shape.kind === 'get' ? 'etcdKey' : 'etcdPages' };
+  }
 
   // The log overrules the model, which cannot know of a missing permission, for example.
   const isAlwaysRefused = processed === 0 && row.series.total('refused') === row.series.total();
@@ -134,8 +135,10 @@ export class Pricer {
     const { row, request } = priced;
     if (request === undefined || !sendsObjects(priced)) return { ...FREE, sentBytes: undefined };
     if (processed === 0) return FREE;
-    if (row.slow.etcd > 0)
+
+    if (row.slow.etcd > 0) {
       return { ...FREE, keys: row.slow.keys, bytes: row.slow.bytes, sentBytes: undefined };
+    }
 
     const { resource, scope } = row.shape;
     const counted = [...namespaces].filter(

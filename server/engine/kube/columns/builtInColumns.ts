@@ -74,8 +74,9 @@ export function cellReader(
   let pod: Shape | undefined;
   return (object) => {
     // Pods are large and many, so only the members that their row needs are decoded.
-    if (resource.resource !== 'pods' || object.encoding !== 'protobuf')
+    if (resource.resource !== 'pods' || object.encoding !== 'protobuf') {
       return readWhole(object, resource);
+    }
 
     pod ??= partialShape(shapeOf({ message: 'core.v1.Pod' }), POD_MEMBERS);
     return readNamed(pod, openEnvelope(object.value, object).raw).value;

@@ -37,8 +37,9 @@ function poolStatusCells(request: JsonObject, now: number): (string | number)[] 
 
   const poolCount = numberAt(request, 'status.poolCount');
   const complete = trueCondition(request, 'Complete');
-  if (!complete && trueCondition(request, 'Failed'))
+  if (!complete && trueCondition(request, 'Failed')) {
     return [...uncounted, poolCount, 'Failed', NONE];
+  }
 
   const pools = printedListAt(request, 'status.pools');
   const devices = ['total', 'available', 'allocated', 'unavailable'].map((state) =>

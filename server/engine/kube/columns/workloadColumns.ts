@@ -46,8 +46,9 @@ function deploymentSelector(object: JsonObject): string {
 
 function completions(job: JsonObject): string {
   const done = numberAt(job, 'status.succeeded');
-  if (printedValueAt(job, 'spec.completions') !== undefined)
+  if (printedValueAt(job, 'spec.completions') !== undefined) {
     return `${done}/${numberAt(job, 'spec.completions')}`;
+  }
 
   const parallel = numberAt(job, 'spec.parallelism');
   return parallel > 1 ? `${done}/1 of ${parallel}` : `${done}/1`;

@@ -28,8 +28,9 @@ export function convertPdb(budget: JsonObject): JsonObject {
   return edit(budget, 'spec.selector', (selector) => {
     const expressions = objectsOf(selector['matchExpressions']);
     const hasLabels = unlessEmpty(objectOf(selector['matchLabels'])) !== undefined;
-    if (!hasLabels && expressions.length === 0)
+    if (!hasLabels && expressions.length === 0) {
       return { matchExpressions: [{ key: EMPTY_BUDGET_KEY, operator: 'Exists' }] };
+    }
 
     const own = expressions.filter(({ key }) => key !== EMPTY_BUDGET_KEY);
     return omitUndefined({ ...selector, matchExpressions: unlessEmpty(own) });

@@ -25,8 +25,10 @@ export function parseCborValue(value: Uint8Array): JsonValue {
     return decode(value, { ...OPTIONS, tokenizer }) as JsonValue;
   } catch (error) {
     if (error instanceof DecodeError) throw error;
-    if (error instanceof RangeError)
+
+    if (error instanceof RangeError) {
       throw new DecodeError('malformed CBOR: it is nested too deeply');
+    }
 
     throw new DecodeError(`malformed CBOR: ${faultOf(error)}`);
   }
@@ -53,8 +55,9 @@ class JsonTokens extends Tokenizer {
     let token = super.next();
     let encoding: BufferEncoding | undefined;
     for (; Type.equals(token.type, Type.tag); token = super.next()) {
-      if (BIG_NUMBERS.has(token.value))
+      if (BIG_NUMBERS.has(token.value)) {
         throw new DecodeError('malformed CBOR: a number is too long');
+      }
 
       encoding = LATER_ENCODINGS.get(token.value) ?? encoding;
     }

@@ -90,8 +90,10 @@ function readUsualEnvelope(
   reader.at = rawAt + 1;
   const raw = reader.view();
   const end = value.length - ENVELOPE_END.length;
-  if (reader.at !== end || ENVELOPE_END.some((byte, i) => value[end + i] !== byte))
+  if (reader.at !== end || ENVELOPE_END.some((byte, i) => value[end + i] !== byte)) {
     return undefined;
+  }
+
   return { apiVersion, kind, raw, contentEncoding: '', contentType: '' };
 }
 

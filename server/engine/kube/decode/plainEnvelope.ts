@@ -30,8 +30,10 @@ export class PlainEnvelope {
     const stop = content + lengthAt(bytes, at);
     if (stop !== end - ENVELOPE_END.length) return -1;
 
-    for (let i = 0; i < ENVELOPE_END.length; i++)
+    for (let i = 0; i < ENVELOPE_END.length; i++) {
       if (bytes[stop + i] !== ENVELOPE_END[i]) return -1;
+    }
+
     return content;
   }
 

@@ -153,8 +153,10 @@ class Draft {
       wanted[field] = { type: 'text', mark: this.markFor('text', slot) };
     }
 
-    if (this.keys.length > 0)
+    if (this.keys.length > 0) {
       wanted[Meta.labels] = { type: 'label', mark: this.markFor('label', 0) };
+    }
+
     return wanted;
   }
 

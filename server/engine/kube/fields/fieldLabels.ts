@@ -137,8 +137,10 @@ function transformBy(
 ): FieldTransform {
   return (field, value) => {
     const internal = labels.get(field);
-    if (internal === undefined)
+    if (internal === undefined) {
       throw new SelectorError(refusal(field), { start: 0, end: 0 }, { advice });
+    }
+
     return [internal, value];
   };
 }

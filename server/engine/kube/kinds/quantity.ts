@@ -100,8 +100,10 @@ function unitOf({ whole, fraction, suffix }: Parts): Unit {
   if (!/[1-9]/.test(whole + fraction)) return { format: 'exponent', exponent: wrapped };
 
   const isInt64 = (all: string): boolean => all.length <= 19 && BigInt(all) <= MAX_INT64;
-  if (wrapped < -MAX_INT32 && (fraction === '' || !isInt64(whole + fraction)))
+  if (wrapped < -MAX_INT32 && (fraction === '' || !isInt64(whole + fraction))) {
     throw new DecodeError(WRONG_SUFFIX);
+  }
+
   return { format: 'exponent', exponent: Number(exponent) };
 }
 

@@ -90,8 +90,9 @@ class ObjectReader {
   }
 
   private note({ message }: DecodeError): void {
-    if (this.damage.length < MAX_DAMAGE_REPORTS)
+    if (this.damage.length < MAX_DAMAGE_REPORTS) {
       this.damage.push({ path: this.pathText(), message });
+    }
   }
 
   private pathText(): string {

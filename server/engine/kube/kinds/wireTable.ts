@@ -64,8 +64,9 @@ export class WireTable {
     const step = this.module.read(address);
     const type = this.types.get(address & ROW_MASK);
     const field = type?.shape.byNumber.get(Math.floor((address % ROW_BYTES) / FIELD_BYTES));
-    if (field === undefined || !isMessage(step & KIND_MASK) || (step & ROW_MASK) !== 0)
+    if (field === undefined || !isMessage(step & KIND_MASK) || (step & ROW_MASK) !== 0) {
       return false;
+    }
 
     const wanted = type?.wanted?.[field.number]?.inside;
     this.module.write(address, step | this.rowOf({ shape: messageOf(field), wanted }));

@@ -27,8 +27,9 @@ export function writeFieldSet(
 
 /** Writes one object of a field set, with its names sorted. Returns the position after the object, or -1. */
 function writeObject(json: JsonWriter, source: DataView, start: number, end: number): number {
-  if (end - start < 2 || source.getUint8(start) !== OPEN_OBJECT || json.depth > MAX_DEPTH)
+  if (end - start < 2 || source.getUint8(start) !== OPEN_OBJECT || json.depth > MAX_DEPTH) {
     return -1;
+  }
 
   const { depth } = json;
   const { length } = json.out;

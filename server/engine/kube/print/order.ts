@@ -37,8 +37,10 @@ function insertionSort(names: string[]): string[] {
   for (let i = 1; i < names.length; i++) {
     const name = names[i] ?? '';
     let at = i;
-    for (; at > 0 && compareUtf8(names[at - 1] ?? '', name) > 0; at--)
+    for (; at > 0 && compareUtf8(names[at - 1] ?? '', name) > 0; at--) {
       names[at] = names[at - 1] ?? '';
+    }
+
     names[at] = name;
   }
 

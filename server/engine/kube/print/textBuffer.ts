@@ -67,8 +67,10 @@ export class TextBuffer {
     const { view } = this;
     let to = this.length;
     let from = start;
-    for (; from + 4 <= end; from += 4, to += 4)
+    for (; from + 4 <= end; from += 4, to += 4) {
       view.setInt32(to, source.getInt32(from, true), true);
+    }
+
     while (from < end) bytes[to++] = source.getUint8(from++);
     this.length = to;
   }

@@ -117,8 +117,9 @@ export class WireJson {
 
       reader.at = found[slot] ?? 0;
       found[slot + 1] = 0;
-      if (options === undefined || !this.changed(member, count, options))
+      if (options === undefined || !this.changed(member, count, options)) {
         this.member(member, count);
+      }
     }
 
     json.close(OPEN_OBJECT);

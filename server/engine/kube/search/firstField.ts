@@ -97,8 +97,9 @@ function searchedMember({ names, shape }: Layout, name: string): Member | undefi
   const { type, container } = field;
 
   // Field sets only repeat the names of fields, and the version is etcd's, not the object's.
-  if (type === 'fieldsv1' || (name === 'resourceVersion' && shape?.name === 'ObjectMeta'))
+  if (type === 'fieldsv1' || (name === 'resourceVersion' && shape?.name === 'ObjectMeta')) {
     return undefined;
+  }
 
   const inner = typeof type === 'string' ? undefined : shapeOf(type);
   const layout: Layout =

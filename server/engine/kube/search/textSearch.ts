@@ -62,8 +62,10 @@ export class TextSearch {
     type: ItemType,
   ): ((bytes: Uint8Array, start: number, end: number) => boolean) | undefined {
     // Secrets must be counted.
-    if (isSecret(type) || isListOfSecrets(type) || !this.stored.isVerbatimIn(type))
+    if (isSecret(type) || isListOfSecrets(type) || !this.stored.isVerbatimIn(type)) {
       return undefined;
+    }
+
     return (bytes, start, end) => !this.stored.hasSourceIn(asBuffer(bytes, start, end));
   }
 

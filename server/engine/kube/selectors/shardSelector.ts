@@ -81,15 +81,21 @@ function rangesIn(term: Expression): ShardRange[] {
   const { name, args, span } = term;
   if (name === '_||_') return args.flatMap(rangesIn);
 
-  if (name !== 'shardRange')
+  if (name !== 'shardRange') {
     refuse(term, `unsupported function "${name}"; only shardRange() and || are allowed`);
+  }
+
   const [path, from, to] = args;
-  if (!path || !from || !to || args.length > 3)
+  if (!path || !from || !to || args.length > 3) {
     refuse(term, `shardRange() requires exactly 3 arguments, got ${args.length}`);
+  }
+
   const field = parseField(path);
   const [start, end] = [parseBound(from, 'hexStart'), parseBound(to, 'hexEnd')];
-  if (start >= end)
+  if (start >= end) {
     refuse(term, `shard range start ${boundText(start)} must be less than end ${boundText(end)}`);
+  }
+
   return [{ field, start, end, span }];
 }
 
@@ -117,8 +123,10 @@ function parseBound(bound: Expression, name: string): bigint {
     refuse(bound, `${name} must be a string literal (e.g. '0xff'), got expression kind ${kind}`);
   }
 
-  if (bound.goType !== 'string')
+  if (bound.goType !== 'string') {
     refuse(bound, `${name} must be a string literal, got ${bound.goType}`);
+  }
+
   const problem = boundProblem(bound.text);
   return problem === undefined ? BigInt(bound.text) : refuse(bound, name + problem);
 }
@@ -133,7 +141,10 @@ function boundProblem(text: string): string | undefined {
   if (length > 17) return `: hex value too long (${length} chars, max 17): ${goQuote(digits)}`;
   if (wrong !== undefined) return `: invalid hex character ${goQuote(wrong)} in ${quoted}`;
   if (length === 16 || text === '0x10000000000000000') return undefined;
-  if (length === 17)
+
+  if (length === 17) {
     return `: 17-digit hex value must be '0x10000000000000000' (2^64), got ${quoted}`;
+  }
+
   return ` must be a 0x-prefixed 16-digit hex value, got ${quoted} (did you mean "0x${digits.padStart(16, '0')}"?)`;
 }

@@ -43,8 +43,9 @@ export function refusingFalseReplies(get: GetPath): GetPath {
       yield piece;
     }
 
-    if (path === '/metrics' && isLineOpen)
+    if (path === '/metrics' && isLineOpen) {
       throw new ClusterError('the reply to /metrics ends in the middle of a line: it was cut off');
+    }
   };
 }
 

@@ -240,8 +240,9 @@ export function listError(error: StatusError, list: PreparedList, token: string)
       cause: error,
       ...more,
     });
-  if (status === 400 || status === 422)
+  if (status === 400 || status === 422) {
     return fieldError(list, upstream) ?? storeError('badRequest');
+  }
 
   if (status === 410) {
     const continueToken = error.continueToken || renewedToken(error, list, token);

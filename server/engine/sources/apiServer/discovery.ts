@@ -196,8 +196,10 @@ export class Discovery implements Catalog {
         if (definition === undefined) continue;
 
         const verbs = valueAt(entry, 'verbs');
-        if (Array.isArray(verbs) && !verbs.includes('list'))
+        if (Array.isArray(verbs) && !verbs.includes('list')) {
           this.unlistable.add(definitionName(definition));
+        }
+
         const before = byPlural.get(definition.plural);
         const versions = [...(before?.versions ?? []), ...definition.versions];
         byPlural.set(definition.plural, { ...(before ?? definition), versions });

@@ -219,9 +219,9 @@ export class HealthMonitor {
       if (options.signal?.aborted === true) {
         if (isSilent) this.noteFailure(path, undefined, failedAt);
         else this.noteWait({ path, ms, isAnswered: firstByteAt !== undefined });
-      } else if (isServerFault(error) && !isThrottled(error))
+      } else if (isServerFault(error) && !isThrottled(error)) {
         this.noteFailure(path, error.message, failedAt);
-      else if (error instanceof StatusError) this.noteAnswer(startedAt);
+      } else if (error instanceof StatusError) this.noteAnswer(startedAt);
       throw error;
     }
   }

@@ -256,8 +256,9 @@ class ScrapeRun {
     const leftMs = SEARCH.ms - this.elapsedMs();
 
     // The search needs start times to tell the servers apart, and time for another scrape.
-    if (startOf(first) === undefined || leftMs < first.tookMs)
+    if (startOf(first) === undefined || leftMs < first.tookMs) {
       return { servers: [first], mayBeMore: false };
+    }
 
     const running = countRunningServers(resourceLoads(first.scrape.servers)) ?? 0;
     const found = new Map([[startOf(first), first]]);

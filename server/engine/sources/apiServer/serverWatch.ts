@@ -91,8 +91,9 @@ async function* readLines(
     if (!isOpen) return;
 
     // After a sleep, the ping may get a new connection, which says nothing about that of the watch.
-    if (clock.now() - awakeAt > SLEEP_MS)
+    if (clock.now() - awakeAt > SLEEP_MS) {
       throw new ClusterError('the computer may have slept', { kind: 'unreachable' });
+    }
 
     awakeAt = clock.now();
 

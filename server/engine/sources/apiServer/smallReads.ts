@@ -34,8 +34,10 @@ export const asksForMetadata = (request: ListRequest, wanted: OpenOptions): bool
 /** Asks for the smallest form of a list's pages that is enough. */
 export function pageGetter(get: GetPath, request: ListRequest, wanted: OpenOptions): GetPath {
   // A table never confirms a shard.
-  if (wanted.asTable === true && !request.shardSelector)
+  if (wanted.asTable === true && !request.shardSelector) {
     return (path, options) => get(path, { accept: TABLE, ...options });
+  }
+
   return asksForMetadata(request, wanted) ? metadataOnlyRead(get) : get;
 }
 

@@ -14,10 +14,14 @@ export function sparingSecrets(get: GetPath): GetPath {
   return (path, options) => {
     const { pathname, searchParams: query } = new URL(path, 'https://server.invalid');
     const namesOne = query.get('fieldSelector')?.startsWith('metadata.name=') === true;
-    if (!SECRETS_PATH.test(pathname) || (namesOne && pathname.includes('/namespaces/')))
+    if (!SECRETS_PATH.test(pathname) || (namesOne && pathname.includes('/namespaces/'))) {
       return get(path, options);
-    if (options?.accept?.includes(';as=') === true)
+    }
+
+    if (options?.accept?.includes(';as=') === true) {
       return get(path, { ...options, needsAccept: true });
+    }
+
     if (hasReadOne) throw new NeedsAcceptError('our own reads fetch at most one whole Secret');
 
     hasReadOne = true;

@@ -72,8 +72,10 @@ export async function checkTokenOnServer(
   if (isOwnResource) return result;
 
   const mayBeEvent = testedOn !== 'events' && (search.guess || search.prefix === undefined);
-  if (mayBeEvent && (await isEventToken(server, token)))
+  if (mayBeEvent && (await isEventToken(server, token))) {
     return { kind: 'found', guessed: 'events' };
+  }
+
   return { ...result, testedOn };
 }
 

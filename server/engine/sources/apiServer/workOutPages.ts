@@ -73,8 +73,9 @@ async function countPages(
   const counter = new KeyCounter(server, list, AbortSignal.any([signal, timeout]));
   const { ownRequests } = counter;
   const { servedBy, definitionError: message } = list.target;
-  if (servedBy === 'otherServer')
+  if (servedBy === 'otherServer') {
     return { why: servedBy, ...(message && { message }), ownRequests };
+  }
 
   try {
     if (end === undefined) throw new NoPages('oneKey');
@@ -91,8 +92,10 @@ async function countPages(
     if (error instanceof NoPages) return { why: error.why, ownRequests };
     if (error instanceof NeedsAcceptError) return { why: 'wholeSecret', ownRequests: [] };
     if (timeout.aborted) return { why: 'timeout', ownRequests };
-    if (error instanceof ClusterError)
+
+    if (error instanceof ClusterError) {
       return { why: 'failed', message: error.message, ownRequests };
+    }
 
     throw error;
   }
@@ -144,8 +147,9 @@ async function countKeys(
         : { resourceVersion: revision.toString(), resourceVersionMatch: 'Exact' }),
     });
   const afterFirst = keyAfterFullPage(firstEnd, limit);
-  if (afterFirst && !equalBytes(afterFirst.subarray(0, prefix.length), prefix))
+  if (afterFirst && !equalBytes(afterFirst.subarray(0, prefix.length), prefix)) {
     throw new NoPages('otherStorage');
+  }
 
   // A full page stops at its last row, and a short one at the end of the range.
   const keys = await keysFrom(start);

@@ -55,8 +55,9 @@ function checkOverlaps(ops: readonly RequestOp[]): Writes {
   }
 
   for (const { requestPut } of ops) {
-    if (requestPut !== undefined)
+    if (requestPut !== undefined) {
       addPuts(puts, new Set([latin1(requestPut.key)]), deletes, new Set());
+    }
   }
 
   return { puts, deletes };

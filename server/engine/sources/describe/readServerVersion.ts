@@ -13,8 +13,9 @@ export async function readServerVersion(get: GetPath): Promise<ServerDescription
     const version = textAt(reply, 'gitVersion');
 
     // Only our own `serve` is not built with Go. It has no cache, and may not know the version.
-    if (valueAt(reply, 'goVersion') === '')
+    if (valueAt(reply, 'goVersion') === '') {
       return { watchCache: false, ...(!version.includes('+etcd-list.') && { version }) };
+    }
 
     return {
       version,

@@ -37,8 +37,11 @@ export async function checkApiServer(
   const findings = await new ConnectionChecks(endpoint, asApiServer, signal, now).run();
   const failed = [...findings.values()].find(({ fix }) => fix !== undefined);
   if (failed === undefined) return { text: `etcd accepts ${files}` };
-  if (failed.field !== 'clientCertificate')
+
+  if (failed.field !== 'clientCertificate') {
     return skipped(`${files} are not checked: ${failed.text}`);
+  }
+
   if (expiredOn(clientCertificate, now) !== undefined) return failed;
 
   // Another refusal may be no fault: the user may have named an etcd that this API server does not use.

@@ -164,8 +164,9 @@ function isKeyOf(name: string, item: Value): boolean {
 }
 
 function hasRemoval(older: Value, newer: Value): boolean {
-  if (isObject(older) && isObject(newer))
+  if (isObject(older) && isObject(newer)) {
     return Object.entries(older).some(([name, each]) => hasRemoval(each, member(newer, name)));
+  }
 
   const items = listAt(newer);
   return newer === undefined || listAt(older).some((each, i) => hasRemoval(each, items[i]));

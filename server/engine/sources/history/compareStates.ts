@@ -126,8 +126,9 @@ function readState(kv: KeyValue, storage: EncryptedStorage, reveal: boolean): St
 
   const text = isEncrypted(value) || value.includes(0) ? undefined : utf8Strict(value);
   const isHidden = !reveal && mayBeSecret(key, value);
-  if (text !== undefined)
+  if (text !== undefined) {
     return { shown: { value: isHidden ? MASK : text }, whole: { value: text } };
+  }
 
   const size = value.length;
   if (isKubernetesFormat(value)) return { shown: { unreadableBytes: size }, whole: undefined };

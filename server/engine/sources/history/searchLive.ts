@@ -38,8 +38,9 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
   const { keys, limit, signal } = search;
   const status = await etcd.status(etcd.currentEndpoint, { signal }).catch(undefinedIfDenied);
   search.cost.requests++;
-  if (status?.isKine)
+  if (status?.isKine) {
     throw new NoHistoryError('history needs etcd or a snapshot, and this server is kine');
+  }
 
   const past = new PastReader(countingReader(etcd, search), signal);
   const { oldest, latest } = await past.window(keys.key, search.oldest);
@@ -73,8 +74,9 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
 
     const revisions = latest - after;
     const reason = revisions > unasked ? await whyNotReplay(revisions, exists, search) : undefined;
-    if (reason !== undefined)
+    if (reason !== undefined) {
       return { writes, oldest, latest, unsearched: { upTo: String(upTo), revisions, reason } };
+    }
 
     // Each watch replays up to the latest revision, so the steps overlap.
     const span = { after, upTo, latest };
@@ -178,14 +180,17 @@ async function replay(
         cost.bytes += storedBytes(event.kv) + (event.prevKv ? storedBytes(event.prevKv) : 0);
         const write = toWrite(event);
         batch.add(write.revision);
-        if (write.revision <= upTo && write.key >= start && write.key < end)
+        if (write.revision <= upTo && write.key >= start && write.key < end) {
           keepNewest(writes, write, search);
+        }
       }
 
       search.onProgress?.(cost);
       const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
-      if (reached > upTo || (reached === upTo && !partial))
+      if (reached > upTo || (reached === upTo && !partial)) {
         return { found: writes.reverse(), replayed };
+      }
+
       if (partial) continue;
 
       // After a full batch, etcd rereads all later revisions.

@@ -134,8 +134,9 @@ export class BoltFile {
         if (Array.isArray(found)) waiting.push(...found.reverse());
         else yield found;
       } catch (error) {
-        if (onDamage === undefined || link.depth === 0 || !(error instanceof BoltError))
+        if (onDamage === undefined || link.depth === 0 || !(error instanceof BoltError)) {
           throw error;
+        }
 
         onDamage(link, error);
       }
@@ -315,8 +316,10 @@ function metaAt(fd: number, start: number): Meta | undefined {
   const bytes = Buffer.alloc(META_BYTES + 8);
   if (readSync(fd, bytes, 0, bytes.length, start + HEADER) < bytes.length) return undefined;
   if (bytes.readUInt32LE(0) !== MAGIC || bytes.readUInt32LE(4) !== 2) return undefined;
-  if (bytes.readBigUInt64LE(META_BYTES) !== checksum(bytes.subarray(0, META_BYTES)))
+
+  if (bytes.readBigUInt64LE(META_BYTES) !== checksum(bytes.subarray(0, META_BYTES))) {
     return undefined;
+  }
 
   const pageSize = bytes.readUInt32LE(8);
   if (!PAGE_SIZES.includes(pageSize)) return undefined;

@@ -39,8 +39,9 @@ export function sameHistoryCheck(file: DataFile, revision: bigint): () => boolea
 function readWrite(file: DataFile, revision: bigint): string | undefined {
   try {
     for (const page of revisionPages(file, pagesFrom(revision))) {
-      for (const found of revisionsOn(page))
+      for (const found of revisionsOn(page)) {
         if (found.revision >= revision) return found.message.toString('latin1');
+      }
     }
   } catch {
     // A file that is half copied has no such write.

@@ -73,8 +73,9 @@ export class SnapshotReader implements EtcdReader {
     this.currentEndpoint = source.name;
     this.byteBudget = source.byteBudget;
     this.health = source.health;
-    if (this.health.isDataFile)
+    if (this.health.isDataFile) {
       this.isSameHistory = sameHistoryCheck(source, source.state.revision);
+    }
   }
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {

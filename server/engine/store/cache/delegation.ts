@@ -50,8 +50,10 @@ export function shouldDelegateList(options: ListOptions, cache: DelegationHelper
     case 'NotOlderThan':
       return FROM_CACHE;
     case '':
-      if (predicate.continueToken !== '')
+      if (predicate.continueToken !== '') {
         return cache.continued(predicate.continueToken, recursive);
+      }
+
       if (isLegacyExact(options)) return cache.exactVersion(resourceVersion, recursive);
       return resourceVersion === '' ? cache.consistentRead() : FROM_CACHE;
     default:

@@ -20,8 +20,10 @@ const invalidKey = (message: string): StoreError => new StoreError({ code: 'inva
  * The slash is added before the prefix is checked. Throws `StoreError` `invalidKey`.
  */
 export function prepareKey(resourcePrefix: string, key: string, recursive: boolean): string {
-  if (hasSegment(key, '..') || hasSegment(key, '.'))
+  if (hasSegment(key, '..') || hasSegment(key, '.')) {
     throw invalidKey(`invalid key: ${goQuote(key)}`);
+  }
+
   if (key === '' || key === '/') throw invalidKey(`empty key: ${goQuote(key)}`);
 
   const prepared = recursive && !key.endsWith('/') ? `${key}/` : key;

@@ -61,8 +61,9 @@ class Scanner {
       this.fraction,
       this.exponentDigits,
     ];
-    if (!this.ended && (this.stack.length > 0 || !afterValue.includes(state)))
+    if (!this.ended && (this.stack.length > 0 || !afterValue.includes(state))) {
       throw new JsonSyntaxError('unexpected end of JSON input');
+    }
   }
 
   private fail(context: string): never {

@@ -160,8 +160,10 @@ export class ResumingWatch {
 
     const revisions = Number((await this.#latestRevision()) - position.revision);
     if (revisions <= MAX_UNASKED_REPLAY || read.etcd.isKine === true) return;
-    if (!(await options.mayReplay(revisions, position.revision)))
+
+    if (!(await options.mayReplay(revisions, position.revision))) {
       throw watchTooFarBack(position.revision, revisions);
+    }
   }
 
   async #latestRevision(): Promise<bigint> {

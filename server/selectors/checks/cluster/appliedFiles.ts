@@ -53,8 +53,10 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
   };
 
   const releases = new Map<RenderedRelease, string[]>();
-  for (const [path, { release }] of rendered)
+  for (const [path, { release }] of rendered) {
     if (release) cached(releases, release, () => []).push(path);
+  }
+
   const packed = new Map([...releases.keys()].flatMap(({ dependencies }) => [...dependencies]));
   const onDisk = options.only ?? workspace.overlays.files.keys();
   const paths = new Set([...onDisk, ...rendered.keys(), ...packed.keys()]);

@@ -69,8 +69,9 @@ export class AppliedIndex {
         const identity = identityOf(object, object.namespace);
 
         // The Pods of an operator's object stay, and show what it creates.
-        if (object.role === 'operator' && left.get(identity)?.role !== 'operator')
+        if (object.role === 'operator' && left.get(identity)?.role !== 'operator') {
           return running.has(identity) ? { ...object, role: 'other' as const } : object;
+        }
 
         const twin = left.get(identity);
         if (twin === undefined) return object;
@@ -96,12 +97,14 @@ export class AppliedIndex {
     }
 
     const written = [...files.objects.keys()].flatMap((path) => this.index.entriesOf(path));
-    for (const owner of [...this.stored, ...written])
+    for (const owner of [...this.stored, ...written]) {
       for (const each of breakableSelectors(owner.object).map((selection) => ({
         owner,
         selection,
-      })))
+      }))) {
         for (const { key } of each.selection.requirements) addTo(this.asking, key, each);
+      }
+    }
   }
 
   private findUnrendered(
@@ -179,8 +182,9 @@ export class AppliedIndex {
       const fewest = labelled.reduce((best, each) => (each.size < best.size ? each : best), all);
 
       // The index lacks the labels that Pods got while they ran.
-      for (const entries of [fewest, running, this.index.get('kind', WORKLOAD_ENTRY)])
+      for (const entries of [fewest, running, this.index.get('kind', WORKLOAD_ENTRY)]) {
         for (const entry of entries) if (this.isMatch(selection, entry.object)) yield entry;
+      }
     }
   }
 

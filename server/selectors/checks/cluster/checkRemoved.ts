@@ -18,8 +18,9 @@ export function findOrphans(applied: AppliedIndex, object: ObjectSummary): Orpha
     const isRenamed = applied.mayRename(object, removed);
 
     // A policy, budget or monitor misses nothing if its workload is gone for good.
-    if (!applied.hasMatch(selection))
+    if (!applied.hasMatch(selection)) {
       return ['service', 'affinity'].includes(selection.purpose) || isRenamed;
+    }
 
     const hasSuccessor = applied.hasMatch(selection, (each) => applied.mayRename(each, removed));
     return isRenamed && !hasSuccessor && !isJob(removed.kind);

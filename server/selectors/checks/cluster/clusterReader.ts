@@ -134,16 +134,20 @@ export class ClusterReader {
     const existing = await this.namespaceNames();
     const kinds = [...(await this.storedKinds()), ...more];
     const absent = wanted.filter((each) => each !== ALL && existing?.has(each) === false);
-    for (const each of absent)
+    for (const each of absent) {
       for (const { resource } of kinds) this.stored.addList(resource, each, []);
+    }
+
     const lists = wanted
       .filter((each) => !absent.includes(each))
       .flatMap((each) => kinds.map((kind) => [kind, each] as const));
     const first = lists.filter(([{ resource }]) => FIRST_KINDS.includes(resource));
 
     // An automatic check reads `FIRST_KINDS` first, to skip the rest if both are forbidden.
-    for (const some of this.options.isAutomatic && !this.source.etcd ? [first, lists] : [lists])
+    for (const some of this.options.isAutomatic && !this.source.etcd ? [first, lists] : [lists]) {
       await this.inParallel(some, ([kind, namespace]) => this.readOrSkip(kind, namespace));
+    }
+
     for (const each of wanted) this.stored.namespaces.add(each);
   }
 
@@ -151,8 +155,9 @@ export class ClusterReader {
     const { resource, target, isEverywhere } = kind;
     const gaps = this.stored.unread.filter((gap) => gap.namespace === namespace);
     const why = (name: string) => gaps.find((gap) => gap.resource === name)?.reason;
-    if (!this.options.isAutomatic || FIRST_KINDS.some((name) => why(name) !== 'forbidden'))
+    if (!this.options.isAutomatic || FIRST_KINDS.some((name) => why(name) !== 'forbidden')) {
       return this.read(kind, isEverywhere ? ALL : namespace);
+    }
 
     if (!why(resource)) this.stored.unread.push({ resource, target, namespace, reason: 'skipped' });
   }
@@ -179,11 +184,13 @@ export class ClusterReader {
     const earlier = new Set((await this.earlierKinds)?.map(({ resource }) => resource));
 
     // This discovery only adds kinds: if it fails, for one group or for all, the known ones stay.
-    if (this.kinds === this.earlierKinds)
+    if (this.kinds === this.earlierKinds) {
       this.kinds = this.source.definitionNames(this.options.signal).then(
         (names) => storedKinds([...new Set([...earlier, ...names])]),
         () => storedKinds([...earlier]),
       );
+    }
+
     const added = (await this.storedKinds()).filter(({ resource }) => !earlier.has(resource));
     const lists = whole.flatMap((each) => added.map((kind) => [kind, each] as const));
     await this.inParallel(lists, ([kind, namespace]) => this.readOrSkip(kind, namespace));
@@ -222,15 +229,18 @@ export class ClusterReader {
   private storedKinds(): Promise<readonly StoredKind[]> {
     const { source, stored, options } = this;
     const onFailedGroup = (group: string): void => {
-      for (const { resource, target } of kindsOfGroup(group))
+      for (const { resource, target } of kindsOfGroup(group)) {
         stored.unread.push({ resource, target, namespace: ALL, reason: 'failed' });
+      }
     };
 
     this.kinds ??= source.definitionNames(options.signal, onFailedGroup).then((names) => {
       const unseen = kindsPastLimit(names);
       this.isDiscoveryCut = unseen.length > 0;
-      for (const { resource, target } of unseen)
+      for (const { resource, target } of unseen) {
         stored.unread.push({ resource, target, namespace: ALL, reason: 'tooMany' });
+      }
+
       return storedKinds(names);
     });
     return this.kinds;
@@ -242,11 +252,12 @@ export class ClusterReader {
   ): Promise<void> {
     const waiting = [...items];
     const next = async (): Promise<void> => {
-      for (let item = waiting.shift(); item !== undefined; item = waiting.shift())
+      for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) {
         await work(item).catch((error: unknown) => {
           waiting.length = 0;
           throw error;
         });
+      }
     };
 
     await Promise.all(Array.from({ length: CLUSTER_LIMITS.parallelLists }, next));
@@ -264,9 +275,9 @@ export class ClusterReader {
 
     this.started.add(`${namespace}/${resource}`);
     const found = await this.readWithRestarts(kind, namespace, most);
-    if (typeof found === 'string')
+    if (typeof found === 'string') {
       this.stored.unread.push({ resource, target, namespace, reason: found });
-    else this.stored.addList(resource, namespace, found);
+    } else this.stored.addList(resource, namespace, found);
   }
 
   /** Starts again after 410 Gone: the token that it offers would mix two revisions. */
@@ -279,8 +290,9 @@ export class ClusterReader {
       try {
         return await this.readAll(kind, namespace, most);
       } catch (error) {
-        if (!isExpired(error) || restarts === CLUSTER_LIMITS.restarts)
+        if (!isExpired(error) || restarts === CLUSTER_LIMITS.restarts) {
           return this.whyUnread(error, kind);
+        }
       }
     }
   }

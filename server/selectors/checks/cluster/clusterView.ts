@@ -245,8 +245,10 @@ export class ClusterView {
       }
 
       const first = entries[0]?.object;
-      if (first && localPodSelectors(first).length > 0 && this.checkAcross(entries).some(isTypo))
+      if (first && localPodSelectors(first).length > 0 && this.checkAcross(entries).some(isTypo)) {
         withTypos.push(first.namespace ?? ALL);
+      }
+
       const unmatched = this.unmatched(entries);
       const isLikely = unmatched.length > 0 && this.checkAcross(entries).some(isMiss);
       (isLikely ? likely : others).push(...unmatched);
@@ -312,8 +314,9 @@ export class ClusterView {
     const own = entries.findLast(({ object }) => object.offset <= found.span.start)?.object;
     const [other] = this.applied.index.entriesOf(found.related?.[0]?.path ?? '');
     const isNew = own !== undefined && !own.stored && !this.applied.twins.has(own);
-    if (!isNew || !other?.object.stored || selectorOf(own) !== selectorOf(other.object))
+    if (!isNew || !other?.object.stored || selectorOf(own) !== selectorOf(other.object)) {
       return found;
+    }
 
     const advice =
       'If this is the stored PDB under a new name, they overlap only while both exist.';
@@ -341,8 +344,9 @@ export class ClusterView {
 
       const [dropped] = checkDroppedPods(applied, entry, change, hasPods);
       if (dropped) found.push(dropped);
-      else
+      else {
         found.push(...checkLostMatch(applied, entry, change, this.isDecided(path, change.after)));
+      }
     }
 
     return found.map((each) => shiftDiagnostic(each, object.offset));

@@ -100,18 +100,24 @@ function readGlobs(items: readonly YamlField[]): Glob[] {
 function patternProblem(pattern: string): string | undefined {
   const { length, brackets } = OPEN_BRACKET_LIMITS;
   const open = pattern.replace(SHORT_CLASS, '').split('[').length - 1;
-  if (open > brackets || (open > 0 && pattern.length > length))
+  if (open > brackets || (open > 0 && pattern.length > length)) {
     return `Close each "[" with "]" within 64 characters, or use at most ${brackets} of them in ${length} characters.`;
-  if (pattern.split('{').length - 1 > EXCLUDE_LIMITS.braces)
+  }
+
+  if (pattern.split('{').length - 1 > EXCLUDE_LIMITS.braces) {
     return `Use at most ${EXCLUDE_LIMITS.braces} "{" in a pattern.`;
+  }
+
   if (pattern.startsWith('!')) return 'A pattern cannot start with "!": name only what to exclude.';
   return pathProblem(pattern);
 }
 
 function pathProblem(path: string): string | undefined {
   // The rules of Windows cover those of the other systems.
-  if (win32.parse(path).root !== '' || path.split(/[\\/]/).includes('..'))
+  if (win32.parse(path).root !== '' || path.split(/[\\/]/).includes('..')) {
     return 'Use a path inside the folder of this file, without ".." or a leading "/".';
+  }
+
   return path.includes('\\') ? 'Separate folders with "/", also on Windows.' : undefined;
 }
 

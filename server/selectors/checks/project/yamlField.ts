@@ -43,12 +43,13 @@ export class YamlField {
   }
 
   entries(): [YamlField, YamlField][] {
-    if (isMap(this.node))
+    if (isMap(this.node)) {
       return this.node.items.map(({ key, value }) => [this.child(key), this.child(value)]);
+    }
 
-    if (isScalar(this.node) && String(this.node.value).includes(':\u00a0'))
+    if (isScalar(this.node) && String(this.node.value).includes(':\u00a0')) {
       this.report('Replace the no-break space after the colon with a plain one.');
-    else if (!this.isEmpty) this.reportType('keys with values, such as "key: value",');
+    } else if (!this.isEmpty) this.reportType('keys with values, such as "key: value",');
     return [];
   }
 

@@ -46,8 +46,9 @@ export async function chartWorkloads(request: ChartRequest, chart: ChartFiles): 
 
     const objects = (await request.analyze(output.text)).summary?.objects ?? [];
     const shownPath = pathOf(name);
-    if (objects.some(({ role }) => role === 'unread'))
+    if (objects.some(({ role }) => role === 'unread')) {
       gaps.push({ path: shownPath, reason: 'unknown' });
+    }
 
     const file = join(folder, name);
     for (const object of objects.filter(isWorkload)) {

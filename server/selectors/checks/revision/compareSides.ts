@@ -56,8 +56,10 @@ export function compareSides(old: Side, today: Side): Comparison {
   }
 
   // A workload without a known name may be the partner of any new one.
-  for (const { object, shownPath } of old.workloads)
+  for (const { object, shownPath } of old.workloads) {
     if (object.name === undefined) gaps.push({ path: shownPath, reason: 'unknown' });
+  }
+
   return { compared, changes, gaps };
 }
 

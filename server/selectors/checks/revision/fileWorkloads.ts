@@ -51,8 +51,10 @@ export function fileWorkloads(tree: Tree): Side {
     }
   }
 
-  for (const { object, group } of workloads)
+  for (const { object, group } of workloads) {
     if (object.name === undefined) partialGroups.add(group);
+  }
+
   const builtGroups = new Set([...tree.index.overlays.byFolder.keys()].map(tree.nameOf));
   const applied = workloads.map((it) => withTools(it, tree.index));
   return { workloads: applied, gaps, partialGroups, builtGroups };
@@ -109,8 +111,9 @@ function builtWorkload(built: FinalObject, build: string, tree: Tree): Workload 
     const inSource = markInFile(source.path, object, { ...refusal, span });
 
     const writer = label?.changedBy ?? label?.writtenBy;
-    if (writer)
+    if (writer) {
       return [{ path: writer.file, span: writer.step.span }, ...inSource, { path: build }];
+    }
 
     // A label that a kustomization no longer adds has no line.
     const isDropped = part === 'Selector' && before.builtKeys?.includes(key) === true;

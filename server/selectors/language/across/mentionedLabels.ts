@@ -63,8 +63,10 @@ function selectorsOf(
     .filter((it) => it.target === target.resource && it.purpose !== 'workload')
     .filter(({ purpose }) => (purpose === 'peer') === isAboutOthers)
     .map(({ requirements }) => requirements);
-  if (target.resource === 'namespaces' && namespace)
+  if (target.resource === 'namespaces' && namespace) {
     asked.push([{ key: NAMESPACE_NAME_LABEL, operator: '=', values: [namespace] }]);
+  }
+
   return asked;
 }
 

@@ -204,8 +204,9 @@ function isConvincing(
 ): boolean {
   const { entry, likeness, distance, failing } = miss;
   if (failing.length > 0 && search.mayShareNamespace(selection.namespace, entry)) {
-    if (wasSelected(selection, entry.object) || hasUnwantedValue(search, selection, miss))
+    if (wasSelected(selection, entry.object) || hasUnwantedValue(search, selection, miss)) {
       return true;
+    }
   }
 
   if (goesByLabels(selection)) {
@@ -218,8 +219,10 @@ function isConvincing(
     // Policies and Namespaces often have folders of their own.
     const isPlaced = selection.target === 'namespaces' || (isThere && !!selection.namespace);
     if (isPlaced) return failing.length > 0;
-    if (likeness > Likeness.spelling)
+
+    if (likeness > Likeness.spelling) {
       return distance < Distance.far && search.mayShareNamespace(selection.namespace, entry);
+    }
   }
 
   // Budgets, Services and monitors are rarely meant for a Job.
@@ -293,8 +296,9 @@ export const wordsOf = (text: string): string[] => text.toLowerCase().split(/[-_
 function hasLabelTooMany({ requirements }: ObjectSelection, miss: NearMiss): boolean {
   const { kind, role, labels, selectorKeys } = miss.entry.object;
   const [extra, ...others] = miss.failing;
-  if (!extra || others.length > 0 || labels.has(extra.key) || NAME_KEYS.test(extra.key))
+  if (!extra || others.length > 0 || labels.has(extra.key) || NAME_KEYS.test(extra.key)) {
     return false;
+  }
 
   const met = requirements.filter(
     (each) => wantedValues(each).length > 0 && isMet(each, { labels }),

@@ -99,8 +99,10 @@ export class ObjectIndex {
     if (before !== undefined) this.remove(path, before);
     if (kept !== undefined) this.add(path, kept, isMove ? before : undefined);
     const keys = [path, ...this.written.keys(), ...(this.knownOverlays?.forgetEdits(path) ?? [])];
-    for (const [key, size] of this.written)
+    for (const [key, size] of this.written) {
       if (size !== roughSize(this.groupAt(key) ?? NONE)) keys.push(`size ${key}`);
+    }
+
     this.written.clear();
     this.readers?.write(keys, isMove ? 'moved' : 'changed');
     this.version++;
@@ -190,8 +192,10 @@ export class ObjectIndex {
 
       // A finding names the first object that fits, which must not depend on the order of edits.
       if (group.size > 1 && !this.sorted.has(group)) {
-        for (const entry of inSearchOrder(group, ({ path }) => path))
+        for (const entry of inSearchOrder(group, ({ path }) => path)) {
           if (group.delete(entry)) group.add(entry);
+        }
+
         this.sorted.add(group);
       }
 
@@ -220,8 +224,9 @@ export class ObjectIndex {
 
     for (const entry of this.entriesOf(path)) {
       for (const above of this.overlays.above(path)) change(groups, `built by ${above}`, entry);
-      if (entry.object.namespace && this.overlays.isMoved(path))
+      if (entry.object.namespace && this.overlays.isMoved(path)) {
         change(groups, `built by ${MOVED}`, entry);
+      }
     }
   }
 
@@ -260,13 +265,17 @@ export class ObjectIndex {
     if (object.installs) keys.push(`installs ${object.installs}`);
     if (object.toolChanges) keys.push('applies');
     if (object.formerLabels !== undefined) keys.push(`${role} relabelled`);
-    for (const [key, value] of object.formerLabels ?? [])
+    for (const [key, value] of object.formerLabels ?? []) {
       if (labels.get(key) !== value) keys.push(`${role} lost ${key}=${value}`);
+    }
+
     if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);
     if (object.pods !== undefined) keys.push(`running ${namespace}`, 'running');
     if (object.movedFolders !== undefined) keys.push('moves');
-    if (role === 'operator' || object.monitoring || object.kind === WORKLOAD_ENTRY)
+    if (role === 'operator' || object.monitoring || object.kind === WORKLOAD_ENTRY) {
       keys.push(`kind ${object.kind}`);
+    }
+
     if (object.monitoring?.selects) keys.push('servers');
     if (object.isNode === true) keys.push('nodes');
     for (const selection of selections) {

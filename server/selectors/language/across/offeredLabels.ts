@@ -84,9 +84,11 @@ export function offeredLabels(
     const fitsRest = hasLabels(source.labels, otherLabels);
     const isCertain = source.isCertain === true;
     const mayLead = isCertain && !source.isTooWide && offers.size === 0;
-    for (const offer of offersOf(source.labels, context, mayLead))
-      if (!offers.has(offer.text) && !offer.asks.some(([key]) => isNodeRole(key)))
+    for (const offer of offersOf(source.labels, context, mayLead)) {
+      if (!offers.has(offer.text) && !offer.asks.some(([key]) => isNodeRole(key))) {
         add({ ...offer, fitsRest, isCertain, detail: cellText(describe(offer) ?? source.detail) });
+      }
+    }
   };
 
   for (const text of likeliestKeys(context)) add({ text, detail: STANDARD });
@@ -97,8 +99,9 @@ export function offeredLabels(
     for (const [key, ...values] of standardLabels(target.resource)) {
       const detail = isDeprecatedLabel(key) ? 'deprecated' : STANDARD;
       if (kind === 'labelKey') add({ text: key, detail });
-      for (const value of values)
+      for (const value of values) {
         addFrom({ labels: { labels: new Map([[key, value]]), selectorKeys: [key] }, detail });
+      }
     }
   }
 
@@ -278,9 +281,12 @@ function describer(
   { otherLabels = [], target, selects }: ManifestCompletionContext,
 ): (offer: Offer) => string | undefined {
   const byLabel = new Map<string, Set<Source>>();
-  for (const source of sources)
-    for (const label of source.labels.labels)
+  for (const source of sources) {
+    for (const label of source.labels.labels) {
       for (const key of [label[0], label.join('=')]) addTo(byLabel, key, source);
+    }
+  }
+
   const noun = NOUNS.get(target.resource) ?? 'objects';
   return ({ text, asks }) => {
     if (selects === 'nothing') return undefined;

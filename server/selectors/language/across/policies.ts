@@ -92,8 +92,9 @@ export function checkSeparatePeers(
   const values = requirements.flatMap(wantedValues);
 
   // A label such as `db-client: "true"` is for Pods that opt in later.
-  if (own.some((name) => named.includes(name)) || values.length === 0 || values.includes('true'))
+  if (own.some((name) => named.includes(name)) || values.length === 0 || values.includes('true')) {
     return [];
+  }
 
   const anywhere = { ...peer, namespace: undefined };
   const matches = [

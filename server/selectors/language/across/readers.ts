@@ -42,8 +42,10 @@ export class Readers {
     const all = new Set([ANY_FILE, ...keys]);
     for (const key of all) {
       for (const reader of this.byKey.get(key) ?? [])
-        // A reader that is no path is a cached result, so its own readers are outdated in turn.
+      // A reader that is no path is a cached result, so its own readers are outdated in turn.
+      {
         (isAbsolute(reader) ? this.outdated[how] : all).add(reader);
+      }
 
       // The repeated checks read it again if they still need it.
       if (how === 'changed') this.byKey.delete(key);

@@ -106,8 +106,9 @@ function checkObjects(search: Search): Diagnostic[] {
       found.push(...shown.map((each) => inFile(each, owner)));
       if (checked === undefined) return found;
 
-      if (checked.length > 0)
+      if (checked.length > 0) {
         for (const { span } of selection.requirements) reported.add(span.start);
+      }
     }
   }
 

@@ -138,8 +138,9 @@ export class Search {
       if (object.role !== target || !requirements.every((each) => isMet(each, object))) continue;
       if (reach !== Distance.far && this.distance(entry) > reach) continue;
 
-      if (this.mayShareNamespace(query.namespace, entry) && this.mayWatch(query, entry))
+      if (this.mayShareNamespace(query.namespace, entry) && this.mayWatch(query, entry)) {
         yield entry;
+      }
     }
   }
 
@@ -315,8 +316,9 @@ export class Search {
 
       this.count(costOf(selection.requirements));
       const isMatch = selection.requirements.every((each) => isMet(each, object));
-      if (isMatch && this.mayShareNamespace(selection.namespace, selected))
+      if (isMatch && this.mayShareNamespace(selection.namespace, selected)) {
         yield [entry, selection];
+      }
     }
   }
 

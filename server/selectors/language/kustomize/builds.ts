@@ -286,8 +286,10 @@ export class Builds {
 
       // A smaller build may need this base, so it must not be cached as too large.
       if (base !== undefined && budget.left <= 0 && !this.bases.has(base)) return PAST_LIMIT;
-      if (base !== undefined)
+
+      if (base !== undefined) {
         return this.shared(this.bases, base, () => this.objectsOf(base, [], budget));
+      }
 
       const entries = this.index.entriesOf(path);
       return entries.length > 0 || LOCAL_FILE.test(path) ? entries.map(unbuilt) : UNREAD;
@@ -297,8 +299,10 @@ export class Builds {
     let objects: readonly BuiltObject[] = [...given, ...own];
     if (objects.length > this.maxObjects) return PAST_LIMIT;
 
-    for (const folder of components)
+    for (const folder of components) {
       objects = this.objectsOf(overlays.byFolder.get(folder) ?? folder, objects, budget);
+    }
+
     const steps = (overlay ? ownSteps(overlay) : [UNKNOWN_EDIT]).flatMap((it) => {
       const [file, parts] = 'file' in it ? [it.file, this.read(it, at)] : [at, [it]];
       return parts.map((step) => ({ step, file, order: this.order++ }));
@@ -326,11 +330,15 @@ export class Builds {
       for (const at of places) outcomes.set(at, outcome);
     }
 
-    for (const [anchor, copies] of groupBy(selections, (it) => it.anchor))
+    for (const [anchor, copies] of groupBy(selections, (it) => it.anchor)) {
       outcomes.set(anchor, copies.every((it) => build.hasMatch(it)) ? 'matched' : 'unmatched');
+    }
+
     const unsure = objects.filter(hasSharedChange);
-    for (const anchor of unsure.flatMap((it) => [...it.selectors.keys()]))
+    for (const anchor of unsure.flatMap((it) => [...it.selectors.keys()])) {
       outcomes.set(anchor, 'unknown');
+    }
+
     if (unsure.length > 0) verdicts.push({ path: top, top });
     for (const [file, breaks] of groupBy(build.breaks(), (it) => it.file)) {
       // A message names other files by their paths from the marked one.
@@ -354,11 +362,12 @@ export class Builds {
     if (written === undefined) return true;
 
     const search = new Search(this.index, source.path);
-    if (needsBuild(found))
+    if (needsBuild(found)) {
       return (
         !touchesKey(search.index.overlays.anywhere, DELETION) &&
         !checkSelector(search, source, written).some(needsBuild)
       );
+    }
 
     // The build may repair the other keys of a workload.
     const requirements = written.requirements.filter(
@@ -388,8 +397,9 @@ function keepsAllMatches(all: readonly BuiltObject[]): boolean {
   const labelsPods = objects.every(({ role, kind }) => role !== 'pods' || LABELLED_PODS.test(kind));
   const isHarmless = [...reached].every(([step, { length }]) => {
     // A patch is harmless if it changes no label, or only one that no selector asks for.
-    if ('path' in step)
+    if ('path' in step) {
       return !mayChangeLabels(step) || (step.path.at(-2) === 'labels' && isFree(step.path.at(-1)));
+    }
 
     // A label for selectors must reach every object and Pod template, and have a new key.
     return step.isInSelectors

@@ -128,21 +128,24 @@ function labelsAfter(
       const isValid = step.value !== undefined && labelValueErrors(step.value).length === 0;
 
       // Kustomize creates a missing map of labels, but a missing selector only for some kinds.
-      if ((isCreated || labels.size > 0) && sets(step, kind, [...map, step.key]))
+      if ((isCreated || labels.size > 0) && sets(step, kind, [...map, step.key])) {
         write(step.key, isValid ? step.value : null, placed);
+      }
     } else if (overlaps(step.path, map)) {
       const key = step.path[map.length];
 
       // We lose track if the edit is inside a list, may hit any key, or writes the whole map.
-      if (map.includes('*') || key === '*' || (key === undefined && step.text !== undefined))
+      if (map.includes('*') || key === '*' || (key === undefined && step.text !== undefined)) {
         return undefined;
+      }
 
       for (const each of key === undefined ? labels.keys() : [key]) write(each, step.text, placed);
     } else if (map.at(-1) !== 'labels' && changesSelectorOtherwise(step)) return undefined;
     const [key = '', text] = sharedValueChange(step, source.object) ?? [];
     const old = written.has(key) ? undefined : labels.get(key);
-    if (old?.writtenBy && 'key' in old.writtenBy.step && old.text !== text)
+    if (old?.writtenBy && 'key' in old.writtenBy.step && old.text !== text) {
       labels.set(key, { text: null, isShared: true });
+    }
   }
 
   return labels;
@@ -179,8 +182,10 @@ function changesSelectorOtherwise(edit: FieldEdit): boolean {
 
 /** Where the labels of a selector are. A `*` stands for a list, in which we do not follow edits. */
 function mapOf(kind: string, { purpose, target }: ObjectSelection): FieldPath {
-  if (purpose === 'antiAffinity')
+  if (purpose === 'antiAffinity') {
     return `${templatePath(kind)}spec.affinity.*.labelSelector.matchLabels`.split('.');
+  }
+
   if (kind === 'Service' || kind === 'ReplicationController') return ['spec', 'selector'];
   if (target === 'namespaces') return ['spec', '*', 'namespaceSelector', 'matchLabels'];
 
@@ -199,8 +204,9 @@ function finalClaims(built: BuiltObject): FinalClaim[] | undefined {
   if (claims === undefined) return [];
 
   // We do not follow patches into lists.
-  if (built.steps.some(({ step }) => 'path' in step && overlaps(step.path, CLAIMS)))
+  if (built.steps.some(({ step }) => 'path' in step && overlaps(step.path, CLAIMS))) {
     return undefined;
+  }
 
   const final: FinalClaim[] = [];
   for (const [i, claim] of claims.entries()) {
@@ -252,8 +258,9 @@ function isSilenced({ steps }: BuiltObject, code: DiagnosticCode): boolean {
 /** An autoscaler's target after the build: Kustomize renames it along with the workload. */
 function finalTarget(scaler: BuiltObject, all: readonly BuiltObject[]): ObjectSummary['scales'] {
   const { scales } = scaler.source.object;
-  if (!scales || scaler.id.isUnsure || isSilenced(scaler, 'autoscaler-counts-others'))
+  if (!scales || scaler.id.isUnsure || isSilenced(scaler, 'autoscaler-counts-others')) {
     return undefined;
+  }
 
   const targets = all.filter(
     ({ id }) =>
@@ -277,8 +284,10 @@ function finalLabels(built: BuiltObject): BuiltLabels | undefined {
   const { kind, labels: written } = built.source.object;
   const labels = labelsAfter(built, `${templatePath(kind)}metadata.labels`.split('.'), written);
   const text = newNamespaceName(built);
-  if (!labels || text === undefined || labels.get(NAMESPACE_NAME_LABEL)?.text === text)
+  if (!labels || text === undefined || labels.get(NAMESPACE_NAME_LABEL)?.text === text) {
     return labels;
+  }
+
   return new Map(labels).set(NAMESPACE_NAME_LABEL, { text });
 }
 
@@ -370,8 +379,11 @@ const ROLLOUT_LABELS = /^spec\.strategy\.(?:canary|blueGreen)(?:$|\.\w+Metadata)
 /** Whether the object has no selector in its file, and gets one only from the labels of kustomizations. */
 export function hasMadeSelector({ source: { object }, steps }: BuiltObject): boolean {
   if (!object.selectorGap || !hasLabelledFields(object.kind)) return false;
-  if (steps.some(({ step }) => 'path' in step && overlaps(step.path, ['spec', 'selector'])))
+
+  if (steps.some(({ step }) => 'path' in step && overlaps(step.path, ['spec', 'selector']))) {
     return false;
+  }
+
   return steps.some(({ step }) => 'key' in step && step.isInSelectors);
 }
 
@@ -380,8 +392,9 @@ function withOwnSelector(built: BuiltObject): readonly ObjectSelection[] {
   const { kind, role, selections, namespace, span, selectorGap = span } = built.source.object;
   const isComplete = hasMadeSelector(built);
   const needsOwn = role === 'pods' && GETS_SELECTOR.test(kind);
-  if (!isComplete && (!needsOwn || selections.some((it) => it.purpose === 'workload')))
+  if (!isComplete && (!needsOwn || selections.some((it) => it.purpose === 'workload'))) {
     return selections;
+  }
 
   const purpose = needsOwn ? 'workload' : 'service';
   const anchor = isComplete ? selectorGap : span;

@@ -22,8 +22,10 @@ export function editReader(openTexts?: ReadonlyMap<string, string>): ReadEdits {
       ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH)
       : undefined;
     const text = bytes && (openTexts?.get(file) ?? decodeText(bytes));
-    if (text === undefined || text.length > MAX_HANDWRITTEN_LENGTH)
+    if (text === undefined || text.length > MAX_HANDWRITTEN_LENGTH) {
       return [{ ...UNKNOWN_EDIT, target: { ...target, isUnsure: true } }];
+    }
+
     return parseEdits(text, target, isSetting ? settingEdits : undefined);
   };
 

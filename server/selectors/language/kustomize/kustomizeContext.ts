@@ -89,8 +89,11 @@ export function withoutFilledIn<T extends Analysis>(
     // A patch may leave out whatever its base has.
     if (omission && isPatch) return [];
     if (code === 'empty-selector' && mayFillEmpty(found)) return [];
-    if (!faults || !isRepairable(code, path))
+
+    if (!faults || !isRepairable(code, path)) {
       return omission && isFilledIn(omission, code) ? [] : [found];
+    }
+
     if (faults[0]?.isQuotedByBuild && overlays.above(path).size > 0) return [];
 
     // The base of a patch may have the labels that the patch lacks.
@@ -238,9 +241,9 @@ export class KustomizeContext {
 
       const [at = resource, saved] = (await this.kustomizationIn(resource)) ?? [];
       const { overlay, objects } = index.summaryOf(at) ?? saved ?? {};
-      if (overlay === undefined)
+      if (overlay === undefined) {
         yield* objects?.length ? objects.map(({ kind }) => kind) : kindsInFile(real);
-      else if (overlay.hasUnknownSelectors) yield UNKNOWN_KIND;
+      } else if (overlay.hasUnknownSelectors) yield UNKNOWN_KIND;
       for (const each of overlay?.resources ?? []) resources.add(each);
     }
   }

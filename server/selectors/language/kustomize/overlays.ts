@@ -55,8 +55,10 @@ export class Overlays {
       for (const { key } of summary.overlay.labels) addTo(this.labelers, key, path);
       this.byFolder.set(dirname(path), path);
       if (summary.overlay.isComponent) this.components.set(dirname(path), path);
-      for (const it of allEdits(summary.overlay))
+      for (const it of allEdits(summary.overlay)) {
         if ('file' in it) addTo(this.editFiles, it.file, path);
+      }
+
       for (const patch of summary.overlay.patches) this.patches.add(patch, path);
       for (const resource of summary.overlay.resources) this.parents.add(resource, path);
     }
@@ -113,8 +115,9 @@ export class Overlays {
   withComponents(kustomization: string): (readonly [string, Kustomization | undefined])[] {
     const found = new Set([kustomization]);
     for (const each of found) {
-      for (const folder of this.at(each)?.components.toReversed() ?? [])
+      for (const folder of this.at(each)?.components.toReversed() ?? []) {
         found.add(this.components.get(folder) ?? folder);
+      }
     }
 
     return [...found].reverse().map((each) => [each, this.at(each)]);

@@ -171,8 +171,9 @@ type Field = readonly [FieldPath, (YamlValue | undefined)?];
 
 /** The fields that a strategic merge patch sets or deletes. */
 function mergedFields(tree: YamlTree, at: YamlValue, lists: boolean, path: FieldPath): Field[] {
-  if (isSeq(at.node) && lists && MERGED_LIST.test(path.at(-1) ?? ''))
+  if (isSeq(at.node) && lists && MERGED_LIST.test(path.at(-1) ?? '')) {
     return tree.items(at).flatMap((item) => mergedFields(tree, item, lists, [...path, '*']));
+  }
 
   const directive = stringValue(tree.field(at, '$patch'));
   if (directive === 'delete') return [[path]];
@@ -191,10 +192,14 @@ function isValid(tree: YamlTree, at: YamlValue | undefined, path: FieldPath): bo
   if (name === 'key' || path.at(-2) === 'values' || path.length > MAX_STEPS) return false;
   if (path.at(-2) === 'matchExpressions') return at === undefined;
   if (!at || name === '$patch' || scalarValue(at.node)?.as === 'null') return true;
-  if (isMap(at.node))
+
+  if (isMap(at.node)) {
     return tree.entries(at).every((it) => isValid(tree, it, [...path, String(it.key.value)]));
-  if (name !== 'matchExpressions')
+  }
+
+  if (name !== 'matchExpressions') {
     return text !== undefined && labelKeyErrors(name).length + labelValueErrors(text).length === 0;
+  }
 
   return tree.items(at).every((item) => {
     const [key = '', operator = ''] = ['key', 'operator'].map((it) =>

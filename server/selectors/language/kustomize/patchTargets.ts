@@ -36,8 +36,10 @@ export function patchableObjects(
     if (resource !== undefined && resourceOfKind(kind) !== resource) return [];
 
     const all = new Map(ownLabels ?? labels);
-    for (const each of [...overlays.changesTo(entry.path, isBase), ...own])
+    for (const each of [...overlays.changesTo(entry.path, isBase), ...own]) {
       for (const { key, value } of each?.labels ?? []) if (value !== undefined) all.set(key, value);
+    }
+
     return [{ ...entry, object: { ...entry.object, labels: all } }];
   });
 }

@@ -64,9 +64,12 @@ export function findRepair(
     const steps = stepsOf(kustomization, overlays);
     let built = object;
     const laterSteps = steps.slice(steps.findLastIndex((it) => isOwn(it.step)) + 1);
-    for (const { step, at } of laterSteps)
-      for (const each of 'file' in step ? read(step, at) : [step])
+    for (const { step, at } of laterSteps) {
+      for (const each of 'file' in step ? read(step, at) : [step]) {
         built = applyStep(each, built, written);
+      }
+    }
+
     return inBuildsOf(users, built);
   };
 
@@ -103,8 +106,9 @@ function applyToFields(step: Exclude<Step, EditFile>, object: Built, fault: Faul
 
   if ('key' in step) {
     const labels = object.labels && new Map(object.labels).set(step.key, step.value ?? '');
-    if (paths.some((it) => sets(step, kind, it)))
+    if (paths.some((it) => sets(step, kind, it))) {
       return { ...object, labels, repair: isAddedLabel ? Reach.none : Reach.certain };
+    }
 
     // The real objects may lack the field that stays wrong.
     const mayRepair = paths.some((it) => it.length === 0 || (!kind && it.at(-1) === step.key));

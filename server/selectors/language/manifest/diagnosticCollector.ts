@@ -116,8 +116,9 @@ export class DiagnosticCollector {
 
   /** Reports an unchecked part, even inside a template. */
   addNotChecked(span: Span, message: string): void {
-    if (this.isFirst('unseen', span) && this.isWithinLimit('not-checked'))
+    if (this.isFirst('unseen', span) && this.isWithinLimit('not-checked')) {
       this.diagnostics.push(diagnostic('not-checked', message, span));
+    }
   }
 
   private isWithinLimit(code: DiagnosticCode): boolean {
@@ -137,8 +138,9 @@ export class DiagnosticCollector {
 
   /** Adds a selector once, however often it is found. */
   addSelector(selector: SelectorInfo): void {
-    if (!this.tree.isExhausted && this.isFirst('selector', selector.span))
+    if (!this.tree.isExhausted && this.isFirst('selector', selector.span)) {
       this.selectors.push(selector);
+    }
   }
 
   /** An anchored value is met again wherever an alias leads to it. */

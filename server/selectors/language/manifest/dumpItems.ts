@@ -122,8 +122,10 @@ function findJsonItems(text: string): Item[] {
       const closed = open.pop();
       if (item === undefined || closed === undefined) continue;
 
-      if (UNREAD_JSON.test(path.join('')))
+      if (UNREAD_JSON.test(path.join(''))) {
         unread.push({ start: closed.start + 1 - item.start, end: index - item.start });
+      }
+
       if (closed !== item) continue;
 
       items.push({ start: item.start, end: index + 1, unread, hasKind });

@@ -88,8 +88,10 @@ export class ManifestFile {
     this.resourcesByName = undefined;
 
     // A definition decides which field selectors are valid, also in the other documents.
-    if (hadDefinitions || (HAS_FIELD_SELECTOR.test(text) && this.definitions().length > 0))
+    if (hadDefinitions || (HAS_FIELD_SELECTOR.test(text) && this.definitions().length > 0)) {
       this.cache.clear();
+    }
+
     const isManifest = isKubeObject(text);
 
     // `isManifest` decides whether a syntax error in any of the documents is an error.

@@ -49,8 +49,10 @@ export function readBlocks(text: string, most: number): Blocks {
       open = newBlock(line.start, number);
     }
 
-    if (start < line.end)
+    if (start < line.end) {
       addLine(open, text, { start, end: trimEnd(text, start, line.end) }, number);
+    }
+
     number++;
   }
 

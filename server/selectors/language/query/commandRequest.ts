@@ -204,8 +204,9 @@ function textAfterCommand(
   own: readonly ShellWord[],
 ): Diagnostic {
   // Removing the rest would remove a part of the request.
-  if (own.some((word) => word.span.start > span.start))
+  if (own.some((word) => word.span.start > span.start)) {
     return diagnostic('no-effect', 'A redirection has no effect in a query.', span);
+  }
 
   const shown = text.slice(span.start, span.start + 1);
   const message = `Only the command before ${shown} is run: remove the rest.`;
@@ -306,8 +307,10 @@ export class FlagUses {
       if (effect === 'refused') return [diagnostic('query', why, use.name)];
 
       const fact = `--${name} has no effect in a query.`;
-      if (effect === 'callerOnly')
+      if (effect === 'callerOnly') {
         return [withReason('callerOnly', diagnostic('no-effect', fact, use.name))];
+      }
+
       if (effect !== 'noEffect') return [];
 
       const found =

@@ -34,8 +34,10 @@ function parseRange(line: string, lineAt: number): ParsedRequest | undefined {
 
   const at = lineAt + line.indexOf(`"${key}`) + 1;
   if (verb === 'count') return listOf(verbatimText(key, at), new Map(), [onlyCounts(key, at)]);
-  if (prefix === undefined || !key.startsWith(prefix))
+
+  if (prefix === undefined || !key.startsWith(prefix)) {
     return listOf(verbatimText(key, at), new Map(), [notAList(key, at)]);
+  }
 
   const options = loggedOptions(line, lineAt, [['limit', limit?.toString()]]);
   const list = listOf(verbatimText(prefix, at), options, startsLater(key, prefix, at));

@@ -170,8 +170,10 @@ class Formatter {
       const line = lineAt(this.text, at, limit);
       const target = skipBlanks(this.text, at, line.end);
       this.put(at, target, target > at ? CONTINUATION : '');
-      if (line.end < url.end)
+      if (line.end < url.end) {
         this.put(trimEnd(this.text, target, line.end), line.next, this.lineBreak);
+      }
+
       at = line.next;
     }
 

@@ -146,8 +146,9 @@ function restOf(
   }
 
   const rest = text.slice(at, restEnd);
-  if (rest === ',' || /^HTTP\/\d(?:\.\d)?$/.test(rest))
+  if (rest === ',' || /^HTTP\/\d(?:\.\d)?$/.test(rest)) {
     return { comment: undefined, diagnostics: [] };
+  }
 
   const removal = spanFix('Remove', { start: behind, end: restEnd }, '');
   const fixes = isClosed ? [removal] : blankFixes(text, behind, restEnd);

@@ -56,8 +56,10 @@ export function findListInScript(
 /** Whether only redirections follow. A flag behind one would be lost, and the list would read more. */
 function endsCommand(text: string, from: number): boolean {
   let at: number | undefined = from;
-  while (at !== undefined && endOfMatch(COMMAND_END, text, at) === undefined)
+  while (at !== undefined && endOfMatch(COMMAND_END, text, at) === undefined) {
     at = endOfMatch(REDIRECTION, text, at);
+  }
+
   return at !== undefined;
 }
 

@@ -342,8 +342,9 @@ function withLinesBelow(
 function nextText(text: string, from: number, end: number): Span | undefined {
   for (const line of linesBetween(text, from, end)) {
     const start = skipBlanks(text, line.start, line.end);
-    if (start < line.end && text.charAt(start) !== '#')
+    if (start < line.end && text.charAt(start) !== '#') {
       return { start, end: trimEnd(text, start, line.end) };
+    }
   }
 
   return undefined;
@@ -368,8 +369,9 @@ function findQueryLine(
     const begin = text.slice(start, Math.min(line.end, start + START_LENGTH));
     const mayBeGet = BEFORE_KUBECTL.test(begin) && /\sget\b|\\$/.test(begin);
     const isQuery = mayBeGet || promptLength(begin) > 0 || /^(?:list |GET \/)/.test(begin);
-    if (isQuery || (withScriptLines && findListInScript(text, start, end)))
+    if (isQuery || (withScriptLines && findListInScript(text, start, end))) {
       return { start, end: trimEnd(text, start, line.end) };
+    }
   }
 
   return undefined;

@@ -153,8 +153,10 @@ function referenceProblem(name: string, at: number | undefined, index: number): 
 
 function sourceProblem(source: CheckedQuery, here: CheckedQuery): string | undefined {
   const { paging, limit } = source.request;
-  if (paging === 'toEnd')
+  if (paging === 'toEnd') {
     return 'reads to the end and leaves no token: nothing is left for this one';
+  }
+
   if (!hasLimit(limit)) return 'has no limit and leaves no token: nothing is left for this one';
   if (!isSameList(source, here)) return 'lists something else, so this query cannot continue it';
   return undefined;

@@ -204,8 +204,10 @@ export function resolvePathResource(
   const word = resource.text.text;
   const builtIn = BUILT_IN.find((each) => each.group === group && each.resource === word);
   if (builtIn !== undefined) {
-    if (!builtIn.versions.includes(version))
+    if (!builtIn.versions.includes(version)) {
       diagnostics.push(unservedVersion(target, builtIn.versions));
+    }
+
     const known = builtIn.versions.includes(version) ? version : (builtIn.versions[0] ?? '');
     return builtInResource({ resource: builtIn, version: known });
   }
@@ -297,8 +299,9 @@ function resolvePrefix(
 }
 
 function prefixProblem(prefix: string): string | undefined {
-  if (!prefix.startsWith('/'))
+  if (!prefix.startsWith('/')) {
     return 'A prefix of keys begins with a slash, such as /registry/pods/.';
+  }
 
   if (/^[/\s]*$/.test(prefix)) {
     return 'Enter a prefix such as /registry/pods/: an empty one would read every key.';

@@ -170,8 +170,10 @@ export function decodePercent(source: MappedText, part: Span, plus: ' ' | '+'): 
   }
 
   const builder = new MappedTextBuilder();
-  for (let at = part.start; at < part.end;)
+  for (let at = part.start; at < part.end;) {
     at = appendNext(builder, source.text, at, part.end, plus);
+  }
+
   const { text, toDocument } = builder.build(part.end, 'percent');
   const encoding = source.encoding === undefined ? undefined : 'percent';
   return { text: { text, encoding, toDocument: placedIn(source, part, toDocument) } };

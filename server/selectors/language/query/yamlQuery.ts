@@ -133,8 +133,9 @@ function optionsOf(members: readonly WrittenField[]): QueryOptions {
     if (field.option && text) options.set(field.option, { text, anchor: key });
 
     // Keep a search filter without a value, so that `checkOwnFilters` reports it as empty.
-    else if (field.option && OWN_FILTERS.some(({ name }) => name === field.option) && !isFaulty)
+    else if (field.option && OWN_FILTERS.some(({ name }) => name === field.option) && !isFaulty) {
       options.set(field.option, { text: verbatimText('', key.end, 'yaml'), anchor: key });
+    }
   }
 
   return options;
@@ -208,8 +209,10 @@ class FieldParser {
       for (const pair of contents.items) if (!isMerge(pair)) this.readPair(pair);
 
       // The query's own fields take precedence over merged ones.
-      for (const pair of contents.items)
+      for (const pair of contents.items) {
         if (isMerge(pair)) this.merge(pair.value, spanOf(pair.key));
+      }
+
       return;
     }
 

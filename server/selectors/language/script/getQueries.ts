@@ -35,10 +35,13 @@ export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQ
 
   const valueOf = (name: string): string =>
     flags.findLast(({ flag }) => flag.name === name)?.value?.text ?? '';
-  if (/(?:^|,)[^,=]*[\ue000\ue001]/.test(valueOf('field-selector')))
+  if (/(?:^|,)[^,=]*[\ue000\ue001]/.test(valueOf('field-selector'))) {
     return { whyNot: 'its field is a variable, and may have an index' };
-  if (hasUnknown(valueOf('raw').replace(/\/namespaces\/[^/?]+/, '')))
+  }
+
+  if (hasUnknown(valueOf('raw').replace(/\/namespaces\/[^/?]+/, ''))) {
     return { whyNot: 'its URL has a variable' };
+  }
 
   const rest = flags.map(({ flag, value }) => `--${flag.name}${value ? `=${value.text}` : ''}`);
   const queries = targetsOf(resource, names).map((target) =>
@@ -56,8 +59,10 @@ const changesRequest = ({ flag: { effect, name } }: FlagUse): boolean =>
 /** kubectl sends a request for each of `pods,services`, and for each name. */
 function targetsOf(resource: string, names: readonly string[]): string[][] {
   if (resource === '') return [[]];
-  if (resource.includes('/') && names.every((name) => name.includes('/')))
+
+  if (resource.includes('/') && names.every((name) => name.includes('/'))) {
     return [resource, ...names].map((object) => [object]);
+  }
 
   return resource
     .split(',')

@@ -42,8 +42,10 @@ export function findCommands(shell: ScriptShell, standIn: StandIn): ScriptComman
         const first = words.map(textOf).find((word) => !KEYWORD.test(word));
 
         // The list of `for` is read once, and the condition of `while` in each pass.
-        if (first === 'for' || first === 'select')
+        if (first === 'for' || first === 'select') {
           loops.push({ start: at, body: words.at(-1)?.span.end ?? at });
+        }
+
         if (first === 'while' || first === 'until') loops.push({ start: at, body: at });
         if (first === 'done') loops.pop();
 
@@ -81,8 +83,9 @@ function readCommands(
     const outer = fed && contains(fed.span, start) ? [...around, ...expand(fed.command)] : around;
     const at = quotedScriptIndex(written);
     const script = written[at]?.text;
-    if (script === undefined || outer.length > MAX_OUTER_WORDS)
+    if (script === undefined || outer.length > MAX_OUTER_WORDS) {
       return { words: expand(written), outer };
+    }
 
     const runner = expand(written.slice(0, at));
     const toOuter = (span: Span): Span => toFile(script.toDocument(span));

@@ -78,9 +78,9 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
       loop: loop === undefined ? undefined : lineOf(loop),
       elsewhere: findElsewhere(before, kubectl < 0 ? [] : flags.uses, switched),
     };
-    if (kubectl < 0 || textOf(verb) === 'delete')
+    if (kubectl < 0 || textOf(verb) === 'delete') {
       others.push({ ...place, lastLine: lineOf(span.end) });
-    else if (verb !== undefined && textOf(verb) === 'get') {
+    } else if (verb !== undefined && textOf(verb) === 'get') {
       gets.push({ ...place, ...queriesOfGet(flags) });
       verbs.add(verb.span.start);
     }

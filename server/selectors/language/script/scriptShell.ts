@@ -76,8 +76,9 @@ function shellOfMarkdown(markdown: string): ScriptShell {
     else parts.push(...commands, ...loose.map((found) => spanOf(found, 2, whole.start)));
   }
 
-  for (const found of prose.matchAll(UNFENCED))
+  for (const found of prose.matchAll(UNFENCED)) {
     parts.push(spanOf(found, found[1] === undefined ? 2 : 1, 0));
+  }
 
   const text = markdown
     .replace(PLACEHOLDER, asVariable)

@@ -56,8 +56,9 @@ function standInFor(assignments: readonly Assignment[]): StandIn {
 
     // Whichever it is, the list reads at most all namespaces.
     const isOptionalFlag = /^:?\+ ?(?:-n |--namespace[ =])\S+$/.test(rest);
-    if (isOptionalFlag || (rest === '' && namespaceFlags.has(name)))
+    if (isOptionalFlag || (rest === '' && namespaceFlags.has(name))) {
       return `--namespace=${SOME_VALUE}`;
+    }
 
     const hasFlags = withFlags.has(name) || /^:?[-+]["']?-/.test(rest);
     if (KUBECTL_NAME.test(name)) return hasFlags ? `kubectl${WORD_BREAK}${SOME_FLAGS}` : 'kubectl';

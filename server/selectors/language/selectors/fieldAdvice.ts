@@ -18,8 +18,9 @@ export function unknownFieldAdvice(
   if (field !== field.trim()) return 'Spaces count as part of the field or value.';
 
   const ofEvents = eventFieldAdvice(field);
-  if (ofEvents !== undefined)
+  if (ofEvents !== undefined) {
     return names.includes('reason') ? ofEvents : 'Only events have this field.';
+  }
 
   const refusal = `The API server cannot select these objects by "${truncate(field, MAX_SHOWN_FIELD)}"`;
   if (near !== undefined) return `${refusal}: use ${near}.`;

@@ -98,8 +98,9 @@ function notInList(field: string, value: string, known: readonly string[]): Reas
   const phase = PHASES.get(small);
 
   // A phase is no fix: with Running for CrashLoopBackOff, a script would delete healthy Pods.
-  if (phase !== undefined && known.includes(phase))
+  if (phase !== undefined && known.includes(phase)) {
     return { message: `${message} Such Pods are ${phase}, as others may be.` };
+  }
 
   const likely = known.find((each) => each.toLowerCase() === small) ?? nearest(value, known)[0];
   return { message, likely };

@@ -40,8 +40,10 @@ export function misspelledLabel(
   { key, operator, values }: SelectorRequirement,
   { labels }: Labelled,
 ): readonly [key: string, value: string] | undefined {
-  if (operator === 'exists')
+  if (operator === 'exists') {
     return [...labels].find(([other]) => other !== key && isSlip(key, other));
+  }
+
   if (operator !== '=' && operator !== '==' && operator !== 'in') return undefined;
 
   const own = labels.get(key);

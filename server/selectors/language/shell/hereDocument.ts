@@ -37,8 +37,10 @@ export function findHereEnd(
     const line = stripsTabs ? whole.replace(/^\t+/, '') : whole;
     const next = end + whole.length;
     if (line.replace(/\r?\n$/, '') === delimiter) return { end, next };
-    if (closing !== '' && line.startsWith(delimiter + closing))
+
+    if (closing !== '' && line.startsWith(delimiter + closing)) {
       return { end, next: next - line.length + delimiter.length };
+    }
   }
 
   return { end: text.length, next: text.length };

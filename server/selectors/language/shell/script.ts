@@ -300,8 +300,10 @@ class ShellReader {
       );
       const { commands, isWhole } = body.readHereDocument(here);
       for (const command of commands) this.commands.push(command);
-      if (runsItsInput(here.command))
+      if (runsItsInput(here.command)) {
         this.fedScripts.push({ command: here.command, span: { start: this.at, end } });
+      }
+
       this.isWhole &&= isWhole;
       this.at = next;
     }

@@ -147,8 +147,10 @@ export function sampleNote(
   index: LabelIndex | undefined,
 ): string | undefined {
   if (index === undefined || index.isExact || context.kind === 'fieldName') return undefined;
-  if (context.kind === 'fieldValue' && !storedFieldValues(context.key, context, index))
+
+  if (context.kind === 'fieldValue' && !storedFieldValues(context.key, context, index)) {
     return undefined;
+  }
 
   const { namespaced, namespace } = index.resource;
   const advice = namespaced && namespace === undefined ? '; a namespace gives more' : '';
@@ -327,8 +329,10 @@ function valuesText(values: CountedTexts, isExact: boolean): string {
   const [first] = values.find('', 1).texts;
   if (first === undefined) return '';
   if (!isExact) return `${counted(values.size, 'value')} in a sample`;
-  if (values.size === 1)
+
+  if (values.size === 1) {
     return first.text === '' ? 'always empty' : `always ${shorten(first.text)}`;
+  }
 
   const often = first.count > 1 && first.text !== '' ? `, most often ${shorten(first.text)}` : '';
   return `${thousands(values.size)} values${often}`;

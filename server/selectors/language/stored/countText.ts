@@ -57,8 +57,10 @@ export function inlayText(count: number, index: LabelIndex): string {
 /** What a selector matches: `12 of 4,210 Pods in web`, `about 1,200 of 4,210 Pods in web`. */
 export function matchText(count: number, index: LabelIndex): string {
   if (index.isExact) return exactText(count, index);
-  if (index.isFair && !isCountKnown(count, index))
+
+  if (index.isFair && !isCountKnown(count, index)) {
     return matchShareText(count, index) + placeText(index);
+  }
 
   const share = estimateText(count, index) ?? 'an unknown number';
   return `${share} of ${totalText(index)}${placeText(index)}`;

@@ -40,8 +40,9 @@ export function selectorLensTitle(
   // An empty selector may still select from only some of the index's namespaces.
   const { namespace, namespaces } = selector.target;
   const isNarrowed = namespace === undefined && namespaces !== undefined;
-  if (selector.requirements.length === 0 && !isNarrowed)
+  if (selector.requirements.length === 0 && !isNarrowed) {
     return emptyLens(selector.emptyMeaning, index);
+  }
 
   const count = counts(selector, index);
   return count === undefined ? undefined : upperFirst(matchText(count, index));

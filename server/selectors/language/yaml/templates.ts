@@ -241,8 +241,11 @@ class ClosingFinder {
     const character = text.charAt(at);
     if (character === '"' || character === "'") return this.quoteEnd(at, character, limit);
     if (character === '`') return this.offsetAfter('`', at + 1, limit);
-    if (character === '/' && text.charAt(at + 1) === '*')
+
+    if (character === '/' && text.charAt(at + 1) === '*') {
       return this.offsetAfter('*/', at + 2, limit);
+    }
+
     return at + 1;
   }
 

@@ -343,8 +343,9 @@ export class YamlTree {
   private valueOf(node: unknown, region: Span, isEditable: boolean): YamlValue {
     const span = nodeSpan(node) ?? { start: region.end, end: region.end };
     const isBesideTemplate = this.overlapsTemplate(region);
-    if (!isAlias(node))
+    if (!isAlias(node)) {
       return { node: asYamlNode(node), span, region, isEditable, isBesideTemplate };
+    }
 
     const aliased = this.anchors.resolve(node);
     const followed = isScalar(aliased) && !this.countAliased(aliased, false) ? undefined : aliased;

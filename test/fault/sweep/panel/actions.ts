@@ -53,8 +53,9 @@ export function copyAll({ controller: { outputs }, state }: Editor, { copies }: 
   const { run } = state;
   if (!run) return;
   const nextName = (): string => String(copies.push(run) - 1);
-  for (const which of ['kubectl', 'kubectlRaw', 'etcdctl', 'etcdList'] as const)
+  for (const which of ['kubectl', 'kubectlRaw', 'etcdctl', 'etcdList'] as const) {
     void outputs.copyCommand(which, nextName());
+  }
   const [row] = run.rowChunks.flat();
   if (!row) return;
   const query = { ...run.query, fieldSelector: `metadata.name=${row.name}` };

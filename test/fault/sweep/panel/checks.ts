@@ -25,8 +25,9 @@ export function wrongRows({ run, watch }: PanelState, clusters: Clusters): strin
   const isWhole = run.phase === 'done' && run.total?.continue === '';
   const count = run.phase === 'done' ? run.total?.returned : run.rowCount;
   const rows = namesOf(run.rowChunks.flat());
-  if (rows !== (isWhole ? all : all.slice(0, count)).join())
+  if (rows !== (isWhole ? all : all.slice(0, count)).join()) {
     return [`Wrong rows: ${run.connection} shows [${rows}]`];
+  }
   const watched = watch.resumeAfter ? expectedRows(pods.concat(added).sort(), run.query) : all;
   return watch.rows && namesOf(watch.rows) !== watched.join()
     ? [`Wrong rows: the watch of ${run.connection} shows [${namesOf(watch.rows)}]`]

@@ -56,8 +56,9 @@ async function saveBackup(): Promise<Cluster> {
 function replyTo(path: string, suffix: string, namespace?: string): Reply {
   const url = new URL(path.replace(suffix, ''), 'http://127.0.0.1');
   const isDiscovery = /^\/(?:version|api(?:\/v1)?|apis(?:\/[^/]+){0,2})$/.test(url.pathname);
-  if (namespace !== undefined && !isDiscovery && !path.includes(`/namespaces/${namespace}/`))
+  if (namespace !== undefined && !isDiscovery && !path.includes(`/namespaces/${namespace}/`)) {
     return refusal(403, 'Forbidden');
+  }
   const reply = new ContextCluster(false).reply(url);
   if (reply.isWatch && !url.pathname.endsWith('/pods')) return { ...reply, body: '' };
   return { ...reply, body: reply.body.replace(/"name":"\w+-\d(?=")/g, `$&${suffix}`) };

@@ -22,10 +22,11 @@ describe('every warning, note and remedy of the terminal', () => {
     const json = await askCommand(question, flags, 'json');
     const answer = await askTool(question, flags);
     expect(answer.isError, answer.text).toBe(question.fails ?? false);
-    if (!('rows' in question.input))
+    if (!('rows' in question.input)) {
       expect(Buffer.byteLength(answer.text), 'Add the long list to ROWS.').toBeLessThanOrEqual(
         16_000,
       );
+    }
 
     const isJson = /^[[{]/.test(json.stdout);
     const texts = {

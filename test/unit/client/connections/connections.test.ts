@@ -434,8 +434,9 @@ describe('Connections', () => {
     const { service, lsp, connections, file, text, endpoints, ask } = setup(
       ({ connection }) => {
         const { tls, user } = connection;
-        if (tls?.ca === '/ca' && tls.cert === '/c.crt' && tls.key === '/c.key' && user)
+        if (tls?.ca === '/ca' && tls.cert === '/c.crt' && tls.key === '/c.key' && user) {
           return connected;
+        }
         throw new FailureError(untrusted);
       },
       ['hunter2', 'hunter2', 'hunter2'],

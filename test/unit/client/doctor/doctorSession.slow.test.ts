@@ -32,8 +32,9 @@ it('does not show a dismissed password prompt as an error', async () => {
 
 it('edits its own connection, and ignores unknown messages', async () => {
   const { session } = setup(() => Promise.resolve([]));
-  for (const message of [null, { kind: 'remove' }, { kind: 'edit', name: 'other' }])
+  for (const message of [null, { kind: 'remove' }, { kind: 'edit', name: 'other' }]) {
     await session.receive(message);
+  }
   expect(commands.executeCommand.mock.calls).toEqual([
     ['etcdList.editConnection', { source: { kind: 'etcd', id: 'prod' } }],
   ]);

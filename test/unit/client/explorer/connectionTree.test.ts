@@ -124,8 +124,9 @@ it('expands only the open connection, and once it is shown reads counts, sizes a
   expect(tree.getTreeItem(resource).contextValue).toBe('stored.keys');
   expect(tree.getTreeItem(namespace).contextValue).toBe('stored.keys.namespace');
   const [prefix] = await tree.getChildren({ kind: 'otherKeys' });
-  for (const node of [resource, namespace, prefix!])
+  for (const node of [resource, namespace, prefix!]) {
     expect(tree.getTreeItem(node).tooltip).toMatch(/\nCounted at \d{4}-\d\d-\d\d \d\d:\d\d$/);
+  }
   const unknown = { ...(resource as StoredNode), keys: undefined as never };
   expect(tree.getTreeItem(unknown).tooltip).not.toContain('Counted');
   // The resources are cached for this connection.

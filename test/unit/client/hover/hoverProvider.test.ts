@@ -91,8 +91,9 @@ describe('hovers on errors', () => {
 
   it('explain a bare error in a log or a text file', async () => {
     const line = 'Waited for 2s due to client-side throttling, not priority and fairness';
-    for (const language of ['log', 'plaintext'])
+    for (const language of ['log', 'plaintext']) {
       expect(await setup().hover(language, 5, line)).toBeDefined();
+    }
   });
 
   it('explain the slow step of a trace, and not that of the trace beside it', () => {

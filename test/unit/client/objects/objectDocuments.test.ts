@@ -118,8 +118,9 @@ describe('ObjectDocuments', () => {
     const asked: unknown[] = [];
     const { open } = setup((given) => {
       asked.push(given);
-      if (asked.length > 1)
+      if (asked.length > 1) {
         throw new FailureError({ code: 'badRequest', sentence: 'Changed [x](command:y).' });
+      }
       return { ...object, title: 'web/[x](command:y).yaml', masked: true };
     });
     window.showInformationMessage.mockImplementation((_, action) => Promise.resolve(action));

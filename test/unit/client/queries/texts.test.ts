@@ -101,8 +101,9 @@ describe('LastRuns', () => {
   it('drops the oldest run at the limit', () => {
     const runs = new LastRuns();
     const numbered = (limit: number) => request({}, { limit: String(limit) });
-    for (let limit = 0; limit < MAX_RUNS; limit += 1)
+    for (let limit = 0; limit < MAX_RUNS; limit += 1) {
       runs.put(uri, numbered(limit), { at, connection: 7 });
+    }
     runs.put(uri, numbered(0), { at: 1, connection: 7 });
     runs.put(uri, numbered(MAX_RUNS), { at, connection: 7 });
     expect(runs.of(uri, numbered(0))).toEqual({ at: 1, connection: 7 });

@@ -23,8 +23,9 @@ it('writes ratios, rates and seconds with few digits', () => {
 });
 
 it('writes a dash for an unknown figure', () => {
-  for (const format of [figureText, ratioText, perSecondText, workText])
+  for (const format of [figureText, ratioText, perSecondText, workText]) {
     expect(format(undefined)).toBe('–');
+  }
 });
 
 it('never rounds a share or a margin to zero', () => {

@@ -17,8 +17,9 @@ const DEADLINE =
 async function reportOn(events: LoggedRequest[], withDeadline: LoggedRequest[] = []) {
   const tally = new RequestTally();
   for (const event of [...atRest(END).flatMap(traffic), ...events]) tally.add(event);
-  for (const { stageAt: at = 0 } of withDeadline)
+  for (const { stageAt: at = 0 } of withDeadline) {
     tally.addLine({ stated: reasonOfLine(DEADLINE), at });
+  }
   tally.end();
   const facts = () => Promise.resolve(gatherFacts([]));
   const { signal } = new AbortController();

@@ -160,8 +160,9 @@ describe('the totals of each minute', () => {
 
   it.each(['athena', 'kql', 'insights-totals'] as const)('have all columns in %s', (engine) => {
     const query = countingQuery(engine, { files: [], now: START });
-    for (const column of TOTALS_COLUMNS)
+    for (const column of TOTALS_COLUMNS) {
       expect(query).toMatch(new RegExp(`as ${column}|${column} =`, 'i'));
+    }
   });
 
   it.each([

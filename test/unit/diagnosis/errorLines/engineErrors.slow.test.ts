@@ -59,8 +59,9 @@ function vectorErrors(name: string): string[] {
   const json = readFileSync(new URL(`../../../vectors/${name}.json`, import.meta.url), 'utf8');
   JSON.parse(json, (key, value: unknown) => {
     if (!['error', 'errors', 'message'].includes(key)) return value;
-    for (const text of [value].flat())
+    for (const text of [value].flat()) {
       if (typeof text === 'string' && text.includes(' ') && text !== CAUSE) found.add(text);
+    }
     return value;
   });
   return [...found];

@@ -9,8 +9,9 @@ describe('a status', () => {
   it.each(STATUSES)(
     '$code gets each of its causes, by code and by name',
     ({ code, name, causes }) => {
-      for (const text of [String(code), name, name.replaceAll(' ', ''), `${code} ${name}`])
+      for (const text of [String(code), name, name.replaceAll(' ', ''), `${code} ${name}`]) {
         expect(reasonsOf(text)).toEqual(causes);
+      }
     },
   );
 

@@ -35,8 +35,9 @@ describe('the card of a stated reason', () => {
       );
       expect(title.split(' ').length).toBeLessThanOrEqual(MAX_TITLE_WORDS);
       expect(nextStep.length).toBeLessThanOrEqual(MAX_STEP_LENGTH);
-      if (reason.webhook && name !== '')
+      if (reason.webhook && name !== '') {
         expect(nextStep.includes('certificate')).toBe(![undefined, ANSWERED].includes(detail));
+      }
       expect(figures).toEqual(['3 lines of the log say so']);
     }
   });

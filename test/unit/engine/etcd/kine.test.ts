@@ -104,8 +104,12 @@ it.each([true, false])('trusts a keys-only reply if kine has that option: %s', (
 it('answers a stream to the open end with one Range', async () => {
   const kine = await startOldKine('0.13.19', threeKeys);
   const chunks = [];
-  for await (const chunk of open(kine).rangeStream({ key: utf8('/'), rangeEnd: Uint8Array.of(0) }))
+  for await (const chunk of open(kine).rangeStream({
+    key: utf8('/'),
+    rangeEnd: Uint8Array.of(0),
+  })) {
     chunks.push(chunk);
+  }
   expect(chunks).toMatchObject([{ revision: 3n, isKine: true }]);
 });
 

@@ -651,8 +651,9 @@ async function collect(
   options?: Parameters<EtcdReader['rangeStream']>[1],
 ): Promise<number> {
   let chunks = 0;
-  for await (const chunk of reader.rangeStream(request, options))
+  for await (const chunk of reader.rangeStream(request, options)) {
     chunks += chunk.kvs.length > 0 ? 1 : 0;
+  }
   return chunks;
 }
 

@@ -231,8 +231,9 @@ describe('signature algorithms', () => {
     expect(await diagnose(unusual)).toMatch(/^TLS: the server's key .*handshake failure/);
     expect(await diagnose(mutual)).toMatch(/requires a client certificate .*handshake failure/);
     expect(await readContext(unusual)).toMatch(/handshake failure, and kubectl was not found/);
-    for (const address of [unusual, mutual])
+    for (const address of [unusual, mutual]) {
       expect(await diagnose(address, false)).toContain('the server expects TLS');
+    }
   });
 });
 

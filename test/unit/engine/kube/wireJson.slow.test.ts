@@ -97,21 +97,24 @@ describe('JSON straight from stored bytes', () => {
   });
 
   it('escapes texts, and replaces bytes that are not UTF-8', () => {
-    for (const text of ['"', '\\', '\n', '\x7f', 'é\u202e😀', Uint8Array.of(0xff, 0xc3)])
+    for (const text of ['"', '\\', '\n', '\x7f', 'é\u202e😀', Uint8Array.of(0xff, 0xc3)]) {
       expect(isPrinted(pod(field(1, name, field(2, text))))).toBe(true);
+    }
   });
 
   it('finds a byte that needs an escape at any place in a text', () => {
-    for (let byte = 0; byte < 256; byte++)
+    for (let byte = 0; byte < 256; byte++) {
       for (let at = 0; at < 5; at++) {
         const text = Buffer.from('~ !#]').fill(byte, at, at + 1);
         expect(isPrinted(pod(field(1, name, field(2, text))))).toBe(true);
       }
+    }
   });
 
   it('prints texts of any length', () => {
-    for (const length of [127, 128, 256, 16_384, 1_000_000])
+    for (const length of [127, 128, 256, 16_384, 1_000_000]) {
       expect(isPrinted(pod(field(1, name, field(2, 'x'.repeat(length)))))).toBe(true);
+    }
   });
 
   it.each([

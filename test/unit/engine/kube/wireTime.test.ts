@@ -40,17 +40,20 @@ describe('a time straight from stored bytes', () => {
   });
 
   it('leaves other years, nanoseconds and a cut value to the general printer', () => {
-    for (const seconds of [-1, 0, 2 ** 28 - 1, 2 ** 35])
+    for (const seconds of [-1, 0, 2 ** 28 - 1, 2 ** 35]) {
       expect(isPrinted(time(seconds))).toBe(false);
+    }
     expect(isPrinted(time(1_760_000_000, 1))).toBe(false);
     expect(isPrinted(time(1_760_000_000), 8)).toBe(false);
   });
 
   it('accepts a changed bit only among the bits of the seconds', () => {
     const usual = time(1_760_000_000);
-    for (const [at, byte] of usual.entries())
-      for (let bit = 0; bit < 8; bit++)
+    for (const [at, byte] of usual.entries()) {
+      for (let bit = 0; bit < 8; bit++) {
         expect(isPrinted(usual.with(at, byte ^ (1 << bit)))).toBe(at >= 2 && at <= 6 && bit < 7);
+      }
+    }
   });
 
   it("builds one Date for the times of a Pod's day", () => {

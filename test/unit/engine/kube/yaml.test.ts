@@ -53,8 +53,9 @@ it('prints each character at the start, in the middle and at the end as the libr
 });
 
 it('prints long keys, a time with a tab, __proto__ and whole objects as the library does', () => {
-  for (let length = 1021; length < 1027; length++)
+  for (let length = 1021; length < 1027; length++) {
     expectAsLibrary([{ a: { ['k'.repeat(length)]: [1], ['1'.repeat(length)]: { b: 2 } } }]);
+  }
   expectAsLibrary({ '2001-01-01\t1:01:01': ['2001-01-01 1:01:01\tZ'] });
   expectAsLibrary(JSON.parse('{"a":{"__proto__":"x\\ny"}}') as JsonValue);
   expectAsLibrary(objects.map(({ json }) => json as JsonValue));

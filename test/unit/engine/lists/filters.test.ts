@@ -159,9 +159,9 @@ describe.each(FILTERS)('$flag', (filter) => {
     expect(new URL(apiPath, 'http://127.0.0.1').searchParams.get(name)).toBe(
       inApiServer ? text : null,
     );
-    if (['labelSelector', 'fieldSelector'].includes(name))
+    if (['labelSelector', 'fieldSelector'].includes(name)) {
       expect(kubectl).toContain(` ${shortFlag ?? flag} `);
-    else expect(kubectl).toBe(inApiServer ? `kubectl get --raw '${apiPath}'` : '');
+    } else expect(kubectl).toBe(inApiServer ? `kubectl get --raw '${apiPath}'` : '');
   });
 
   it('is applied by MCP if the table offers it, and is otherwise no input', async () => {
@@ -179,8 +179,9 @@ describe.each(FILTERS)('$flag', (filter) => {
     const { code } = await runCommand(['get', 'pods', `${flag}=`, `--endpoints=${etcd.endpoint}`]);
     expect(code).toBe(inApiServer ? 0 : 2);
     const messages = [found(`list pods ${flag}=""`), found(`resource: pods\n${name}:`, {}, true)];
-    for (const each of messages)
+    for (const each of messages) {
       expect(each.join().includes(`${name} is empty`)).toBe(!inApiServer);
+    }
   });
 
   it('reaches explain, which has no request to explain if an API server lacks it', () => {

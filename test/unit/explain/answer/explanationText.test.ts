@@ -130,6 +130,7 @@ it('says in the summary when later pages are served another way', () => {
     'Most likely: From the watch cache, at most 500 objects; etcd reads no object. Later pages: From etcd, in pages that begin with 500 keys.',
   );
   expect(first('kubectl get pods -A', '1.38')).not.toContain('Later pages');
-  for (const resource of ['pods', 'secrets'])
+  for (const resource of ['pods', 'secrets']) {
     expect(first(`kubectl get ${resource} -A`, '1.37')).toMatch(/from the cache if .* otherwise/);
+  }
 });

@@ -14,8 +14,9 @@ it.each([
   async (labelSelector, each, named) => {
     const reader = new FakeEtcd();
     for (const app of ['shop', 'web']) {
-      for (let i = 0; i < each; i++)
+      for (let i = 0; i < each; i++) {
         reader.put(`/registry/pods/${app}/p${i}`, pod(app, `p${i}`, { labels: { app } }));
+      }
     }
     const asked = explainRequestOf({ ...plainRequest('pods', '', 0n), labelSelector });
     const connection = {

@@ -84,8 +84,9 @@ it.each(['pods', 'secrets'])('has both cases for %s in the texts of JSON and MCP
   expect(answer).toMatch(/answers the first page from its watch cache by default\. Later pages/);
 
   const lines = costs.map(({ text }) => text).join('\n');
-  for (const figure of ['400 keys', ' 1,500 objects', ' 500 objects'])
+  for (const figure of ['400 keys', ' 1,500 objects', ' 500 objects']) {
     expect(lines.split('\ngets')[0]).toContain(figure);
+  }
 });
 
 it('lets the cache answer all pages since 1.38', () => {

@@ -28,12 +28,17 @@ function answer({ yes }: Question, { progress, state }: Situation): boolean {
   const newest = state === 'unready' ? 0n : CACHED;
   if (yes.startsWith('the watch cache of')) return state !== 'unready';
   if (yes.startsWith('the cache becomes ready')) return false;
-  if (yes.includes('supports RequestWatchProgress') || yes.includes('support RequestWatchProgress'))
+  if (
+    yes.includes('supports RequestWatchProgress') ||
+    yes.includes('support RequestWatchProgress')
+  ) {
     return progress;
+  }
   if (yes.includes('still has a snapshot')) return revision === CACHED;
   if (yes.includes("etcd's current revision")) return state === 'fresh';
-  if (yes.includes('the cache has seen') || yes.includes('the cache sees'))
+  if (yes.includes('the cache has seen') || yes.includes('the cache sees')) {
     return revision <= newest;
+  }
   if (yes.includes('has an encryption configuration')) return false;
   if (yes.includes('RangeStream')) return true;
   throw new Error(`a question that the grid has no answer to: ${yes}`);

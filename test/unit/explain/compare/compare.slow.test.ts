@@ -95,8 +95,9 @@ const changing =
   (store: ListStore<TestObject>): ListStore<TestObject> => ({
     getList: (options, hooks = {}) => {
       const { onItems } = hooks;
-      if (!isOf(options.settings ?? {}) || onItems === undefined)
+      if (!isOf(options.settings ?? {}) || onItems === undefined) {
         return store.getList(options, hooks);
+      }
       return store.getList(options, { ...hooks, onItems: (items) => onItems(change(items)) });
     },
   });

@@ -99,8 +99,9 @@ describe('cheaper ways', () => {
 
   it('offer larger pages for the URL of a small page, unless its limit is 1', () => {
     const first = (uri: string) => cheaperWays(asked(uri), server('1.34'), PODS)[0];
-    for (const uri of ['pods?limit=40', 'events?limit=10'])
+    for (const uri of ['pods?limit=40', 'events?limit=10']) {
       expect(first(uri)?.changes).toContain('Helps only a client that reads all pages.');
+    }
     expect(first('pods?limit=40')?.saves).toBe('about 46 requests to the API server');
     expect(first('pods?limit=1')?.name).toBe('indexedField');
   });
@@ -116,8 +117,9 @@ describe('cheaper ways', () => {
       );
 
     it('offer a larger limit, for one page and for all', () => {
-      for (const more of [{}, WALK])
+      for (const more of [{}, WALK]) {
         expect(savings(asked(failed(4), more))).toEqual(['about 6 requests to etcd']);
+      }
       expect(savings(asked(failed(1), WALK), at())).toEqual(['about 8 requests to etcd']);
     });
 

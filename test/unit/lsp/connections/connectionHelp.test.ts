@@ -47,8 +47,9 @@ it('imports a manifest with an unset variable, and adds a note', async () => {
 
 it("imports the certificates of etcdctl's variables", async () => {
   server.after(() => vi.unstubAllEnvs());
-  for (const name of Object.keys(process.env))
+  for (const name of Object.keys(process.env)) {
     if (name.startsWith('ETCDCTL_')) vi.stubEnv(name, '');
+  }
   const tls = { ca: '/pki/ca.crt', cert: '/pki/a.crt', key: '/pki/a.key' };
   const variables = {
     ENDPOINTS: 'https://etcd.test:2379',

@@ -49,8 +49,9 @@ it('sends the damage with the status, a list, an object and the overview', async
   expect(rowsOf(client)).toEqual([]);
   expect(lost.damage).toMatch(DAMAGE);
   const skipping = await list(client, { skipUnreadable: true });
-  for (const { commands } of [lost, skipping])
+  for (const { commands } of [lost, skipping]) {
     expect(commands.etcdList.match(/ --skip-unreadable/g)).toHaveLength(1);
+  }
 
   const key = Buffer.from('/registry/namespaces/shop').toString('hex');
   const named = { key, resource: 'namespaces', revision: '', reveal: false };

@@ -162,8 +162,9 @@ describe('a word that may be a custom resource', () => {
     'causes only a read of definition names if none matches: %s',
     async (word) => {
       const { store, etcd } = await rigOf([]);
-      for (let i = 0; i < 3; i++)
+      for (let i = 0; i < 3; i++) {
         expect(await store.whenReady(word, 'web', never, 1000)).toBeUndefined();
+      }
       expect(store.state(word, 'web').state).toBe('off');
       expect(etcd.requests).toMatchObject([{ keysOnly: true }]);
       expect(etcd.lists).toEqual([DEFINITIONS]);

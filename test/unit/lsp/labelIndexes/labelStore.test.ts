@@ -299,8 +299,9 @@ describe('indexes that a document requests', () => {
 
   it('do not include Secrets until a caller waits for them', async () => {
     const made = await rig();
-    for (const word of ['secrets', 'Secret', 'secret'])
+    for (const word of ['secrets', 'Secret', 'secret']) {
       made.store.requestIndex(word, 'web', edited());
+    }
     await settle();
     expect(made.etcd.requests).toEqual([]);
     expect(await ready(made, 'secrets', 'web')).toBeDefined();

@@ -33,8 +33,9 @@ async function expectMarksOfNewServer(editor: EditorSession): Promise<void> {
   await editor.settle();
   const fresh = new EditorSession(editor.root);
   // A server remembers the first labels on purpose, to report the selectors that an edit has broken.
-  for (const [path, labels] of editor.language.workspace.objects['firstRead']['first'])
+  for (const [path, labels] of editor.language.workspace.objects['firstRead']['first']) {
     fresh.language.workspace.objects['firstRead']['first'].set(path, labels);
+  }
   Object.assign(fresh.language.workspace.objects['firstRead'], {
     atStart: editor.language.workspace.objects['firstRead']['atStart'],
     rememberStart: () => undefined,

@@ -9,8 +9,9 @@ import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 function offers(marked: string, ...others: string[]): OfferedLabel[] {
   const index = new ObjectIndex();
   const text = marked.replace('‸', '');
-  for (const [i, each] of [text, ...others].entries())
+  for (const [i, each] of [text, ...others].entries()) {
     index.set(resolve(`/shop/${i}.yaml`), new ManifestFile(each).analyze().summary);
+  }
   const context = new ManifestFile(text).completionContextAt(marked.indexOf('‸'));
   return context ? offeredLabels(context, [{ index, path: resolve('/shop/0.yaml') }]) : [];
 }
@@ -141,8 +142,9 @@ describe("the object's own name", () => {
 
   it("keeps the only neighbor's selector from leading, unless they share a word or the file", () => {
     expect(texts(service('till', '‸'), DB)[0]).toBe('app');
-    for (const name of ['db-reader', 'pg-reader'])
+    for (const name of ['db-reader', 'pg-reader']) {
       expect(texts(service(name, '‸'), DB)[0]).toBe('app: pg, tier: data');
+    }
     expect(texts(`${DB}---\n${service('till', '‸')}`)[0]).toBe('app: pg, tier: data');
   });
 });

@@ -72,8 +72,9 @@ describe('a file event', () => {
   it('walks the known paths only if it names a folder', async () => {
     const { root, files } = await search({ 'a/pod.yaml': POD, 'main.o': '' });
     const walk = vi.spyOn(files['known'], Symbol.iterator as never);
-    for (const name of ['main.o', 'gone.o', 'a/pod.yaml'])
+    for (const name of ['main.o', 'gone.o', 'a/pod.yaml']) {
       await files.pathsChanged([join(root, name)]);
+    }
     expect(walk).not.toHaveBeenCalled();
     await files.pathsChanged([join(root, 'a')]);
     expect(walk).toHaveBeenCalledTimes(1);
@@ -113,8 +114,9 @@ describe('a file event among three charts', () => {
     const after = vi.fn(() => () => undefined);
     const settings = () => ({ 'helm.valuesFiles': ['../shared.yaml'] });
     const charts = new OpenCharts({ after, settings } as unknown as ChartParts);
-    for (const name of names)
+    for (const name of names) {
       charts.changed(TextDocument.create(pathToFileURL(join(root, name)).href, 'yaml', 1, ''));
+    }
     after.mockClear();
     return { root, charts, after };
   }

@@ -115,8 +115,9 @@ it("follows the links of the demo's objects, which are stored as protobuf", asyn
 
 it('lists no Pods for a Service without a selector, or an old budget with an empty one', async () => {
   const { follow } = await connected();
-  for (const resource of ['services', 'pdb', '/registry/poddisruptionbudgets/'])
+  for (const resource of ['services', 'pdb', '/registry/poddisruptionbudgets/']) {
     expect(await follow(resource, 'pods')).toContain('selects no Pods');
+  }
 });
 
 it('says with the columns which resources lead to Pods', async () => {

@@ -18,8 +18,9 @@ const keyOf = (name: string): string => `/registry/pods/a/${name}`;
 it('refuses to open an object that was listed over another connection', async () => {
   const [one, other] = [await startDemoEtcd(), await startDemoEtcd()];
   server.after(() => Promise.all([one.stop(), other.stop()]));
-  for (const etcd of [one, other])
+  for (const etcd of [one, other]) {
     etcd.store.put(Buffer.from(keyOf('x')), Buffer.from(pod('x', 'red')));
+  }
   const client = await server.start();
   const before = await connectTo(client, one.endpoint);
   const handle = takeHandle(before);
@@ -168,8 +169,9 @@ it('opens an object by name, only in its own cluster and resource', async () => 
   expect(await sentenceOf(open({ cluster: 'prod' }))).toBe(
     'This object is stored in prod: connect to it first.',
   );
-  for (const more of [{ namespace: '..' }, { name: 'a/x' }])
+  for (const more of [{ namespace: '..' }, { name: 'a/x' }]) {
     expect(await sentenceOf(open(more))).toContain('must be those of an object');
+  }
 });
 
 it.each([

@@ -302,8 +302,9 @@ describe('commands of other lists', () => {
 
   it('has an etcdctl command only for a prefix that fits in an argument', async () => {
     expect((await commands({ resource: '"foo"' })).etcdctl).toContain('etcdctl get --prefix foo');
-    for (const resource of ['"\\xff"', '"-a"'])
+    for (const resource of ['"\\xff"', '"-a"']) {
       expect((await commands({ resource })).etcdctl).toBe('');
+    }
   });
 
   it('has no etcdctl command for a token that the engine refuses', async () => {

@@ -52,8 +52,9 @@ describe('without Helm', () => {
 
   it('reports an unused ignore comment beside braces, but not in a template', async () => {
     const text = '# etcd-list-ignore label-key\nsummary: "{{ $labels.pod }} is down"\n';
-    for (const name of ['alert.yaml', 'templates/alert.yaml'])
+    for (const name of ['alert.yaml', 'templates/alert.yaml']) {
       writeFileSync(join(workspace, name), text);
+    }
     expect((await runCommand(['lint', 'alert.yaml'])).stdout).toContain('Remove this');
     expect((await runCommand(['lint', 'templates/alert.yaml'])).stdout).toBe('');
   });

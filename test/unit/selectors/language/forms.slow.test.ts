@@ -68,8 +68,9 @@ class Tally {
   }
 
   expectEnough(count: number): void {
-    for (const { name } of FORMS)
+    for (const { name } of FORMS) {
       expect([name, this.written.get(name) ?? 0]).toEqual([name, atLeast(count)]);
+    }
   }
 }
 

@@ -29,8 +29,9 @@ describe('an etcd-list-ignore comment', () => {
       '# etcd-list-ignore selects-no-pod # the Pods come from Helm\n',
       '  #etcd-list-ignore   selects-no-pod\r\n',
       '  # etcd-list-ignore selects-no-pod\n  # another comment\n\n',
-    ])
+    ]) {
       expect(shown(service(comment)), comment).toEqual([]);
+    }
   });
 
   it('is reported when it silences nothing', () => {

@@ -160,8 +160,9 @@ function expectSafe(name: string, text: string, actions: readonly Action[]): voi
     if (isQuestion) expect(isPreferred, about).toBe(false);
     else expect.soft(lost(selections(was), selections(analyze(name, after))), about).toEqual([]);
     if (!isQuestion && repaired.includes(after)) continue;
-    for (const path of [LABELS, OWN_SELECTOR, ...(isQuestion ? [] : [IMMUTABLE])])
+    for (const path of [LABELS, OWN_SELECTOR, ...(isQuestion ? [] : [IMMUTABLE])]) {
       expect.soft(valuesAt(fields, path), about).toEqual(valuesAt(before, path));
+    }
   }
 }
 

@@ -107,8 +107,9 @@ describe('the strip of keys', () => {
       interrupted: [1],
       requestOffset: 1,
     });
-    for (const run of [stopped, resumed])
+    for (const run of [stopped, resumed]) {
       expect(keyRangeOf(run)).toMatchObject({ evaluated: 100, unread: 900 });
+    }
   });
 });
 

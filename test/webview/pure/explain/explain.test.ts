@@ -392,8 +392,9 @@ describe('compareWithEstimate', () => {
       { ...run, total: data.total({ streamed: true }) },
       { ...run, follow: true },
     ];
-    for (const other of others)
+    for (const other of others) {
       expect(compareWithEstimate(estimate, emptyQuery, other)).toBeUndefined();
+    }
     expect(compareWithEstimate(undefined, emptyQuery, run)).toBeUndefined();
   });
 

@@ -15,11 +15,12 @@ const real = data.connected('staging');
 type Step = ConnectionStatus | Partial<ListQuery> | 'reopen' | 'reload';
 
 function take(state: PanelState, step: Step): PanelState {
-  if (typeof step === 'object')
+  if (typeof step === 'object') {
     return reduce(
       state,
       'state' in step ? { type: 'status', status: step } : { type: 'edit', patch: step },
     );
+  }
   const { query, example, status } = state;
   const page = step === 'reload' ? { ...initialState(), query } : initialState();
   const start = { ...data.start(step === 'reload' ? off : status), keptQuery: { query, example } };

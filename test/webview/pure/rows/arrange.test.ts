@@ -112,10 +112,12 @@ describe('the order of rows', () => {
       return Array.from(order ?? [], (index) => cells[index]);
     };
     expect(sorted(['10 (2d ago)', '9', '<none>'])).toEqual(['9', '10 (2d ago)', '<none>']);
-    for (const column of ['=DURATION', '=LAST SCHEDULE', '=REQUESTEDDURATION', '=TIMEADDED'])
+    for (const column of ['=DURATION', '=LAST SCHEDULE', '=REQUESTEDDURATION', '=TIMEADDED']) {
       expect(sorted(['3d4h', '12m', '45s', '2y'], column)).toEqual(['45s', '12m', '3d4h', '2y']);
-    for (const column of ['=CPU', '=USAGE'])
+    }
+    for (const column of ['=CPU', '=USAGE']) {
       expect(sorted(['2', '1500m', '250m', '1'], column)).toEqual(['250m', '1', '1500m', '2']);
+    }
     const signed = ['-1Ki', '-10', '-1', '-500m', '0', '1000', '-'];
     expect(sorted(signed.toReversed())).toEqual(signed);
     const sizes = ['900', '1k', '1Ki', '500Mi', '1G', '1Gi', '1.5Gi', '20Gi', '1Ti', '<unset>'];

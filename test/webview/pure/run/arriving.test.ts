@@ -77,6 +77,7 @@ it.each([
 });
 
 it('exports the time to the first byte, and no progress', () => {
-  for (const requests of [fromEtcd.requests, served.pages])
+  for (const requests of [fromEtcd.requests, served.pages]) {
     expect(toReceipt(requests, null)).toMatch(/"firstByteMs":95}\n$/);
+  }
 });

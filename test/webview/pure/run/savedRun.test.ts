@@ -114,8 +114,9 @@ describe('a pin', () => {
     const columns = { resource: 'deployments.apps', headers: [] };
     const run = { ...doubling, query: { ...query, resource: 'deploy' }, columns };
     const state = reduce(stateOf(run), { type: 'pinToCompare' });
-    for (const resource of ['deploy', 'deployments.apps'])
+    for (const resource of ['deploy', 'deployments.apps']) {
       expect(pinAfter(state, { resource })).toMatchObject({ keys: 12_700 });
+    }
   });
 
   it.each([
@@ -158,8 +159,12 @@ describe('a reload', () => {
   });
 
   it('keeps the pin, but no run that has failed or is still running', () => {
-    for (const run of [freshRun('b', query, false), ran([], data.done({ failure: data.expired }))])
+    for (const run of [
+      freshRun('b', query, false),
+      ran([], data.done({ failure: data.expired })),
+    ]) {
       expect(reload(stateOf(run, doubling))).toMatchObject({ run: null, pinned: { keys: 12_700 } });
+    }
   });
 
   it('stores no row, key, token or error message', () => {

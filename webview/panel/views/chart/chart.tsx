@@ -50,11 +50,13 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
   );
   const marks = run && shown ? marksOf(shown, run, strip !== undefined) : [];
   const showToken = (): void => {
-    if (run)
+    if (run) {
       store.dispatch({
         type: 'tokenStep',
         step: { listId: run.listId, index: run.tokens.length - 1 },
       });
+    }
+
     store.dispatch({ type: 'tab', tab: 'token' });
     focusById('tab-token');
   };
@@ -161,7 +163,9 @@ function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): Legend
 
   // Each pending request is an outline, so the item would flicker while the list runs.
   const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);
-  if (isPending || pages.some(({ asked, keys }) => asked > keys))
+  if (isPending || pages.some(({ asked, keys }) => asked > keys)) {
     add('asked', 'asked for, not read');
+  }
+
   return marks;
 }

@@ -95,12 +95,13 @@ function TripsTable<R extends Timed & { readonly n: number }>({
     Object.assign(shown, { requests, starts, grid, request });
     if (requests[0] !== before.requests[0]) rows.current.toStart();
     rows.current.refresh();
-    if (request !== before.request)
+    if (request !== before.request) {
       rows.current.setActive(
         requests.findIndex(({ n }) => n === request?.n),
         -1,
         true,
       );
+    }
   }, [isShown, requests, request]);
   return (
     <div

@@ -101,8 +101,10 @@ function keepInView(list: HTMLElement, at: MenuListProps['at']): void {
   Object.assign(list.style, { translate: '' }, at && { left: `${at.x}px`, top: `${at.y}px` });
   const { left, right, bottom, height } = list.getBoundingClientRect();
   const over = right + edgePx - clientWidth;
-  if (over > 0 || left < edgePx)
+  if (over > 0 || left < edgePx) {
     list.style.translate = `${Math.max(Math.min(0, -over), edgePx - left)}px`;
+  }
+
   if (at && bottom > clientHeight) list.style.top = `${Math.max(0, at.y - height)}px`;
 }
 
@@ -118,9 +120,9 @@ function handleKey(key: string, items: readonly HTMLElement[]): boolean {
       .startsWith(key.toLowerCase()) ?? false;
   if (move !== undefined) items.at(move % items.length)?.focus();
   else if (key === 'Enter' || key === ' ') items[at]?.click();
-  else if (key.length === 1)
+  else if (key.length === 1) {
     [...items.slice(at + 1), ...items.slice(0, at + 1)].find(startsWithKey)?.focus();
-  else return false;
+  } else return false;
   return true;
 }
 

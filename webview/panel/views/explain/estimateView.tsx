@@ -29,8 +29,9 @@ export function EstimateView({ state, controller: { explainer } }: ViewProps): V
     if (measuring && focused === 'measure') focusById('stop-measuring');
 
     // A button of the library takes the focus at the next frame after it is switched on.
-    if (!measuring && focused === 'stop-measuring')
+    if (!measuring && focused === 'stop-measuring') {
       requestAnimationFrame(() => focusById('measure'));
+    }
   }, [measuring]);
   return (
     <section class="explain-cost" aria-label="Estimated cost">
@@ -92,7 +93,10 @@ function statusText(
   }
 
   if (answer?.estimate !== undefined || answer?.way === 'refused') return '';
-  if (status.state !== 'connected')
+
+  if (status.state !== 'connected') {
     return 'Enter the number of keys, or connect to etcd to measure it.';
+  }
+
   return 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).';
 }

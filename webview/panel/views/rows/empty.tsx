@@ -35,10 +35,12 @@ function stepOf({ state, controller }: ViewProps): Step {
       'Start with a list below, choose a resource, or paste a kubectl command, a URL, a log line or an error.',
       readsText(status.source.kind === 'context'),
     ];
-    if (example === 'shown')
+    if (example === 'shown') {
       texts.unshift(
         `Few Pods here have the label ${EXAMPLE_SELECTOR}. List them to see what etcd reads.`,
       );
+    }
+
     return { title: 'Ready', texts, actions: firstListActions(state, controller) };
   }
 

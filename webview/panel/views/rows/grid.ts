@@ -132,10 +132,11 @@ export class Grid {
 
     // After a link or Back, select the row that was selected before, or the most telling one.
     const step = isListed ? this.controller.trail.stepOf(run.query) : undefined;
-    if (step)
+    if (step) {
       this.keys.start(
         step.selected ?? startRow([...this.model.shown()], run?.columns ?? null)?.key,
       );
+    }
   }
 
   /** Waits for the order, since a sorted page is spread among the earlier rows. */
@@ -238,8 +239,9 @@ export class Grid {
     if (!keepPlace) this.rows?.toStart();
 
     // Without an order, the model would show appended rows unfiltered.
-    if (this.filter !== '' || this.sort)
+    if (this.filter !== '' || this.sort) {
       this.model.setOrder(new Uint32Array(), 0, this.filter, this.sort === null);
+    }
   }
 
   setFilter(text: string): void {

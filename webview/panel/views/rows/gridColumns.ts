@@ -100,8 +100,10 @@ export class GridColumns {
   /** Keeps the previous columns of the same resource until the new ones arrive. */
   private takeList(run: Run | null): boolean {
     const isSameResource = run?.query.resource === this.run?.query.resource;
-    if (!isSameResource || run?.connectionNumber !== this.run?.connectionNumber)
+    if (!isSameResource || run?.connectionNumber !== this.run?.connectionNumber) {
       this.showsValues = false;
+    }
+
     const list = run?.columns ?? (isSameResource ? this.list : null);
     if (run?.served === this.run?.served && isSameList(list, this.list)) return false;
 

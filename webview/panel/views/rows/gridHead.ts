@@ -82,12 +82,14 @@ export class GridHead {
       edge.setPointerCapture(event.pointerId);
     });
     edge.addEventListener('pointermove', (event) => {
-      if (edge.hasPointerCapture(event.pointerId))
+      if (edge.hasPointerCapture(event.pointerId)) {
         this.actions.resize(column, widthAt(event), false);
+      }
     });
     edge.addEventListener('pointerup', (event) => {
-      if (edge.hasPointerCapture(event.pointerId))
+      if (edge.hasPointerCapture(event.pointerId)) {
         this.actions.resize(column, widthAt(event), true);
+      }
     });
     edge.addEventListener('dblclick', () => this.actions.resize(column, null, true));
   }

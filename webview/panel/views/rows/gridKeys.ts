@@ -146,11 +146,16 @@ export class GridKeys {
 
   private onCommand(event: KeyboardEvent): boolean {
     if (event.key === 'Enter') return this.openActive();
-    if (event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey))
+
+    if (event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)) {
       return this.showMenuAt(this.position);
+    }
+
     if (event.key === ' ') return this.select((selection) => selection.toggle(this.position));
-    if (event.key === 'Escape' && this.selection.size > 1)
+
+    if (event.key === 'Escape' && this.selection.size > 1) {
       return this.select((selection) => selection.only(this.position));
+    }
 
     return (
       isToggling(event) && !event.shiftKey && !event.altKey && this.onShortcut(letterOf(event))

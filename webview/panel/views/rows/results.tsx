@@ -159,8 +159,9 @@ function emptyText(run: Run, total: number, isFiltered: boolean): string {
   if (!run.failure && run.phase !== 'stopped') return nothing + place + limits;
 
   const matched = run.requests.reduce((sum, request) => sum + request.matched, 0);
-  if (matched > 0)
+  if (matched > 0) {
     return `${counted(matched, 'object')} matched, but rows appear only after a page is complete.`;
+  }
 
   // The error is shown above.
   return run.failure ? '' : 'Stopped before the first row arrived.';

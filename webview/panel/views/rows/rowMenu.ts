@@ -37,8 +37,10 @@ export function rowMenuEntries(
   if (!row || rows.length > 1) return copies;
 
   const history = [{ text: 'Show history', act: () => controller.showHistory(row) }];
-  if (!isPlainValue(row))
+  if (!isPlainValue(row)) {
     history.push({ text: 'Show manifests for recovery', act: () => controller.showRecovery(row) });
+  }
+
   return [
     {
       text: isPlainValue(row) ? 'Open value' : 'Open as YAML',
@@ -76,8 +78,11 @@ function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
   // A custom kind may have the name of a built-in one.
   const group = groupOf(row, columns);
   if (kind === 'Event' && ['', 'events.k8s.io'].includes(group)) return ['object'];
-  if (kind === 'Deployment' && ['apps', 'extensions'].includes(group))
+
+  if (kind === 'Deployment' && ['apps', 'extensions'].includes(group)) {
     return ['pods', 'replicaSets', 'events', 'owner'];
+  }
+
   if (kind === 'StatefulSet' && group === 'apps') return ['pods', 'claims', 'events', 'owner'];
 
   // In a list of several kinds, any object may select Pods.

@@ -51,8 +51,9 @@ export class Announcer {
 
     // A short list says its result only.
     if (isOtherList(run, before)) this.saidAt = performance.now();
-    if (hasEnded(run, before) || (isRunning(run) && performance.now() - this.saidAt >= quietMs))
+    if (hasEnded(run, before) || (isRunning(run) && performance.now() - this.saidAt >= quietMs)) {
       this.say(announcement(run));
+    }
   }
 
   private say(text: string): void {
@@ -73,8 +74,10 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
   const before = new Map(previous.watchCaches.map((each) => [each.resource, each.state]));
   const changed = state.watchCaches.filter((each) => before.get(each.resource) !== each.state);
   const news = changed.flatMap(({ resource, state: now, objects, failure = '' }) => {
-    if (now === 'ready')
+    if (now === 'ready') {
       return [`The watch cache of ${resource} is ready: ${counted(objects, 'object')}.`];
+    }
+
     return now === 'stopped' ? [`The watch cache of ${resource} stopped. ${failure}`] : [];
   });
   return news.length === 0 ? undefined : news.join(' ');
@@ -84,8 +87,11 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
 function newsOf(state: PanelState, previous: PanelState | null): string | undefined {
   const { status, trouble, counting } = state;
   if (counting && !previous?.counting) return 'Counting objects before listing.';
-  if (previous?.server === 'gone' && state.server !== 'gone')
+
+  if (previous?.server === 'gone' && state.server !== 'gone') {
     return 'The language server restarted.';
+  }
+
   if (trouble && trouble !== previous?.trouble) return trouble.sentence;
   if (!previous) return undefined;
   if (status.state !== previous.status.state) return connectionNews(status);
@@ -96,8 +102,11 @@ function newsOf(state: PanelState, previous: PanelState | null): string | undefi
 function otherNews(state: PanelState, previous: PanelState): string | undefined {
   const { intended, status, pastedErrors } = state;
   if (intended?.isShown && intended !== previous.intended) return intendedText(intended, status);
-  if (pastedErrors.length > 0 && pastedErrors !== previous.pastedErrors)
+
+  if (pastedErrors.length > 0 && pastedErrors !== previous.pastedErrors) {
     return pastedErrors.map(({ summary, advice }) => `${summary} ${advice}`).join(' ');
+  }
+
   if (previous.explain.measuring && !state.explain.measuring) return measuredNews(state);
   if (state.watchCaches !== previous.watchCaches) return cacheNews(state, previous);
   return undefined;

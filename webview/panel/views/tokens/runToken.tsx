@@ -20,8 +20,10 @@ function validityText({ resourceVersion, onEtcd, checkedAt }: CheckedToken, run:
   if (resourceVersion.startsWith('-')) return 'Never expires';
   if (isRunning(run)) return 'Not checked while the list runs';
   if (!onEtcd) return `Not checked: this run is from ${run.connection}`;
-  if (onEtcd.kind === 'available' && run.source?.kind === 'snapshot')
+
+  if (onEtcd.kind === 'available' && run.source?.kind === 'snapshot') {
     return 'Never expires in this snapshot';
+  }
 
   // The details are about tokens from elsewhere, which this is not.
   const hasVerdict = onEtcd.kind === 'available' || onEtcd.kind === 'compacted';
@@ -51,19 +53,23 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
 
   const index = shownIndex(run, token);
   const text = run.tokens[index]?.token;
-  if (text === undefined && run.past && run.total?.continue)
+  if (text === undefined && run.past && run.total?.continue) {
     return <p class="quiet">The token of this run was not stored. Run it again for a new one.</p>;
-  if (text === undefined)
+  }
+
+  if (text === undefined) {
     return run.phase === 'done' ? (
       <p class="quiet">This list has ended, so it has no continue token.</p>
     ) : null;
+  }
 
   const answer = token.ofRun?.token === text ? token.ofRun : null;
   const stepButton = (sign: string, label: string, by: number): VNode => {
     const step = (): void => {
       const to = shownIndex(run, controller.store.state.token) + by;
-      if (to in run.tokens)
+      if (to in run.tokens) {
         controller.store.dispatch({ type: 'tokenStep', step: { listId: run.listId, index: to } });
+      }
     };
 
     // Unlike `disabled`, `aria-disabled` keeps the focus on the button at either end.

@@ -74,18 +74,19 @@ export function WatchLine({ state }: Pick<ViewProps, 'state'>): VNode | null {
   if (status.kind === 'off') return null;
 
   const problem = watchProblem(state);
-  if (problem)
+  if (problem) {
     return (
       <p class="watch-line stale" role="alert" key="problem">
         {problem}
       </p>
     );
+  }
 
   const parts = [watchCostText(cost, state.run?.served === true)];
   if (skipped > 0) parts.push(`${thousands(skipped)} skipped as unreadable`);
-  if (expiredAt && historyChange)
+  if (expiredAt && historyChange) {
     parts.push(`listed again at ${timeOfDay(expiredAt)}, because ${historyChange}`);
-  else if (expiredAt) parts.push(`listed again after 410 Gone at ${timeOfDay(expiredAt)}`);
+  } else if (expiredAt) parts.push(`listed again after 410 Gone at ${timeOfDay(expiredAt)}`);
   if (unsearched !== undefined) parts.push(unsearched);
   const title = state.run?.served
     ? 'The API server sends only the changes that match.'

@@ -152,8 +152,9 @@ function readCount(
   if (/^\d+$/.test(textOf(extra))) return { badCount: `${String(cell)},${textOf(extra)}` };
 
   const number = readNumber(cell, isWhole || textOf(cell).includes(',') ? WHOLE : undefined);
-  if (typeof number !== 'object' || isRate || number.isRate || !Number.isInteger(number.value))
+  if (typeof number !== 'object' || isRate || number.isRate || !Number.isInteger(number.value)) {
     return { badCount: String(cell) };
+  }
 
   cells.set('requests', cell);
   return { isRounded: number.isRounded };
@@ -170,8 +171,9 @@ function leavesOf(fields: Fields, path: string, depth: number): [string, unknown
 
     // Tables keep an object as JSON in a text.
     const inner = /^(?:user|responseStatus)$/i.test(name) ? fieldsOf(value) : value;
-    if (!isFields(inner) || Object.keys(inner).length === 0)
+    if (!isFields(inner) || Object.keys(inner).length === 0) {
       return value === null || NULL.test(textOf(value)) ? [] : [[path + name, value]];
+    }
 
     const isArray = numberOf(inner.length) !== undefined;
     return isArray || depth >= MAX_DEPTH ? [] : leavesOf(inner, `${path}${name}.`, depth + 1);

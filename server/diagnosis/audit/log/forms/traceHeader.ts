@@ -41,8 +41,9 @@ export function fromTraceHeader(header: TraceLine, path?: string): LoggedRequest
 
 function isOwnTrace(name: string, fields: ReadonlyMap<string, string>): boolean {
   // The watch cache fills itself as an informer does.
-  if (name.startsWith('Reflector '))
+  if (name.startsWith('Reflector ')) {
     return fields.get('name')?.startsWith('storage/cacher.go:') === true;
+  }
 
   // The server gives each client's request an audit ID, even if it keeps no audit log.
   return fields.get('audit-id') === '' && isStorageTrace(name);

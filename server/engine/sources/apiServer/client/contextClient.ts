@@ -141,8 +141,9 @@ export async function findContexts(options: ClientOptions): Promise<FoundContext
   let unreadable: NeedsKubectlError | undefined;
   try {
     const { contexts, currentContext } = await loadKubeconfig(options);
-    if (contexts.size > 0)
+    if (contexts.size > 0) {
       return { names: [...contexts.keys()].toSorted(), current: currentContext };
+    }
   } catch (error) {
     if (!(error instanceof NeedsKubectlError)) throw error;
 
@@ -365,8 +366,9 @@ export class ContextClient {
     // We keep trusting the first authority, so we refuse a server that moved to an added one.
     const hasMovedToNewAuthority = isUntrusted && now?.hasNewAuthority === true;
     const kubectlTriesNext = error instanceof NeedsKubectlError;
-    if (hasMovedToNewAuthority && !kubectlTriesNext)
+    if (hasMovedToNewAuthority && !kubectlTriesNext) {
       throw new KubeconfigChangedError(`${error.message}. The certificate authority changed`);
+    }
   }
 
   /** Creates the HTTP transport. Loads the parsers and the agents only now, for a fast start. */
@@ -415,8 +417,9 @@ export class ContextClient {
     { accept = '', needsAccept, onStream, onWarning }: GetOptions,
     call: Call,
   ): AsyncGenerator<Uint8Array, void> {
-    if (needsAccept === true)
+    if (needsAccept === true) {
       throw new NeedsAcceptError('this context needs kubectl, which would fetch whole Secrets');
+    }
 
     await this.checkKubectlLogin(call);
     if (onStream) {
@@ -473,14 +476,17 @@ export class ContextClient {
 
   /** Throws if the call's policy forbids a login: each kubectl runs the plugin, if there is one. */
   private async checkKubectlLogin({ loginPolicy, programs }: Call): Promise<void> {
-    if (loginPolicy === 'unlessCancelled' && this.wasKubectlCancelled)
+    if (loginPolicy === 'unlessCancelled' && this.wasKubectlCancelled) {
       throw new LoginCancelledError();
+    }
+
     if (loginPolicy !== 'never') return;
 
     const config = await this.pinned.load(this.name, programs.options).catch(() => undefined);
     const needsNoLogin = config !== undefined && hasStoredCredentials(config, this.name ?? '');
-    if (this.wasKubectlCancelled || !needsNoLogin)
+    if (this.wasKubectlCancelled || !needsNoLogin) {
       throw new MayLogInError('kubectl might start a login');
+    }
   }
 
   /** Asks kubectl for the context's server and namespace, and remembers them. */

@@ -189,8 +189,9 @@ function userSettings({ users }: Kubeconfig, name: string): UserSettings {
   const details = [user['as-uid'], ...user['as-groups'], ...Object.keys(user['as-user-extra'])];
 
   // kubectl refuses this, and a proxy might ignore it and act as the real user.
-  if (user.as === '' && details.some(Boolean))
+  if (user.as === '' && details.some(Boolean)) {
     throw new NeedsKubectlError(`user ${cellText(name)} impersonates, but has no field "as"`);
+  }
 
   const certificate = user['client-certificate'] + user['client-certificate-data'];
   const hasOtherCredentials = [token, tokenFile, username, certificate].some((set) => set !== '');
@@ -234,8 +235,9 @@ function parseEntry<Schema extends v.GenericSchema>(
   const [issue] = result.issues;
   const field = v.getDotPath(issue) ?? 'settings';
   const message = cellText(`only kubectl can read the ${field} of ${what}`);
-  if (field === 'auth-provider')
+  if (field === 'auth-provider') {
     throw new AvoidableKubectlError(message, 'replace it with a credential plugin (exec)');
+  }
 
   const isUnknownField = issue.expected === 'never';
   if (!isUnknownField) throw new NeedsKubectlError(message);

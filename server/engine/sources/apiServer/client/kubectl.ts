@@ -176,8 +176,9 @@ export async function checkKubectlTarget(
 ): Promise<KubectlTarget> {
   const { url, namespace = '' } = await viewContext(context, options);
   const server = url?.replace(USER_INFO, '');
-  if (server === '')
+  if (server === '') {
     throw new ClusterError(`context ${cellText(context)} names no server`, { kind: 'config' });
+  }
 
   const path = URL_PATH.exec(server ?? '')?.[1]?.replace(/\/$/, '') ?? '';
   if (path === '') return { context, server, namespace, prefix: '' };
@@ -240,8 +241,9 @@ const STATUS_BY_REASON: ReadonlyMap<string, number> = new Map([
 function parseStatusLine(line: string): StatusFields | undefined {
   // For a 401, kubectl prints only the message.
   const [, message] = /^error: You must be logged in to the server \((.*)\)$/.exec(line) ?? [];
-  if (message !== undefined)
+  if (message !== undefined) {
     return { status: 401, reason: 'Unauthorized', upstream: message, continueToken: '' };
+  }
 
   const [, reason = '', upstream = ''] = /^Error from server \((\w+)\): (.*)$/.exec(line) ?? [];
   const status = STATUS_BY_REASON.get(reason);

@@ -77,8 +77,10 @@ async function readCache(folder: string): Promise<string | undefined> {
   const paths = await readdir(folder, { recursive: true });
   const readAll = async (name: string): Promise<unknown[]> => {
     const documents: unknown[] = [];
-    for (const path of paths.filter((each) => basename(each) === name))
+    for (const path of paths.filter((each) => basename(each) === name)) {
       documents.push(JSON.parse(await readFile(join(folder, path), 'utf8')));
+    }
+
     return documents;
   };
 

@@ -72,8 +72,10 @@ export class KubectlFallback {
       if (error instanceof StatusError) answered();
       const isUnreachable = error instanceof ClusterError && error.kind === 'unreachable';
       const wouldFailAgain = isUnreachable && !(error instanceof LostConnectionError);
-      if (isTrial && wouldFailAgain && !this.hasConnected)
+      if (isTrial && wouldFailAgain && !this.hasConnected) {
         this.failure = { error, until: this.clock.monotonic() + PAUSE_MS };
+      }
+
       throw error;
     } finally {
       endTrial?.();

@@ -117,8 +117,10 @@ function impersonationHeaders(user: UserSettings): OutgoingHttpHeaders {
   add('User', [user.as].filter(Boolean));
   add('Uid', [user['as-uid']].filter(Boolean));
   add('Group', user['as-groups']);
-  for (const [key, values] of Object.entries(user['as-user-extra']))
+  for (const [key, values] of Object.entries(user['as-user-extra'])) {
     add(`Extra-${headerName(key)}`, values);
+  }
+
   return headers;
 }
 

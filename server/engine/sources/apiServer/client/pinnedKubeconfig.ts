@@ -99,8 +99,10 @@ function describeChange(first: Pin, now: ContextIdentity | undefined): string | 
 
   // The same cluster may gain or lose an authority.
   const isTrusted = first.authority === now.authority || trusts(now, first) || trusts(first, now);
-  if (!isTrusted || !isDeepStrictEqual(now.cluster, first.cluster))
+  if (!isTrusted || !isDeepStrictEqual(now.cluster, first.cluster)) {
     return 'may now be another cluster: its address, certificate authority, proxy or TLS settings changed';
+  }
+
   if (isDeepStrictEqual(now.user, first.user)) return undefined;
 
   // A renamed or copied user sends nothing new.

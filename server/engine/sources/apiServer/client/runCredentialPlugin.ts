@@ -85,8 +85,9 @@ export async function runCredentialPlugin(
     .finally(returnTerminal)
     .catch((error: unknown) => {
       // An old kubectl would run the plugin from there.
-      if (error instanceof RelativeFolderError)
+      if (error instanceof RelativeFolderError) {
         throw new ClusterError(error.message, { kind: 'login', cause: error });
+      }
 
       // kubectl also starts Windows' .cmd files, and prints the plugin's installHint.
       if (!(error instanceof ProgramStartError)) throw error;

@@ -166,8 +166,10 @@ export class SharedLogin {
       options.signal.throwIfAborted();
       this.close();
       this.wasCancelled = false;
-      if (this.previous && !sameCredentials(this.previous, login))
+      if (this.previous && !sameCredentials(this.previous, login)) {
         this.options.onNewCredentials?.();
+      }
+
       this.login = login;
       this.previous = login;
       return login;

@@ -137,8 +137,9 @@ export function gatesSetBy(
     const stage = STAGES.get(name);
     if (stage === undefined) gates.set(checkGate(name, on, version), on);
     else {
-      for (const [each, at] of known)
+      for (const [each, at] of known) {
         if (at.stage === stage && !given.has(each)) gates.set(each, on);
+      }
     }
   }
 

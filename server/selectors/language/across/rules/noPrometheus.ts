@@ -34,8 +34,9 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
     server.object.name !== undefined &&
     ([object, server.object].some(storedName) || search.distance(server) < Distance.far);
   const [nearest] = misses.filter(counts).sort((a, b) => differences(a) - differences(b));
-  if (nearest === undefined || mayHaveOtherReader(search, [object, nearest.server.object]))
+  if (nearest === undefined || mayHaveOtherReader(search, [object, nearest.server.object])) {
     return [];
+  }
 
   const { server } = nearest;
   const message = `No ${server.object.kind} here selects this ${object.kind}. ${describeEntry(server, fileOf(owner))} ${describeMiss(nearest, object)}.`;
@@ -58,8 +59,10 @@ const TOOL_LABEL = /^(?:app\.kubernetes\.io\/(?:instance|managed-by)$|argocd\.|\
 function findMiss(search: Search, owner: IndexedObject, server: IndexedObject): Miss | undefined {
   const { kind, ownLabels: labels = new Map<string, string>(), stored } = owner.object;
   const selectors = server.object.monitoring?.selects?.get(kind);
-  if (selectors === undefined || search.index.overlays.maySilence('no-prometheus', server.path))
+  if (selectors === undefined || search.index.overlays.maySilence('no-prometheus', server.path)) {
     return undefined;
+  }
+
   if (selectors.labels === 'missing') return { server, unmet: undefined, isOutside: false };
 
   const wanted = selectors.labels === 'unknown' ? [] : selectors.labels;
@@ -138,8 +141,10 @@ function describeMiss({ server, unmet, isOutside }: Miss, object: ObjectSummary)
   if (unmet === undefined) return `has no ${field}Selector, and so selects none`;
 
   const parts = [];
-  if (unmet.length > 0)
+  if (unmet.length > 0) {
     parts.push(`asks for ${unmet.map((each) => describeUnmet(each, object)).join(' and ')}`);
+  }
+
   const isMissing = server.object.monitoring?.selects?.get(object.kind)?.namespaces === 'missing';
   const why = isMissing ? 'it has no' : 'see its';
   const { namespace = '' } = object;

@@ -54,9 +54,11 @@ export function checkPdb(
 
 /** The workloads that a budget selects. Searches only as far as the caller reads. */
 function* nearestFirst(search: Search, selection: ObjectSelection): Generator<IndexedObject, void> {
-  for (const reach of REACHES)
-    for (const pods of search.matches(selection, reach))
+  for (const reach of REACHES) {
+    for (const pods of search.matches(selection, reach)) {
       if (search.distance(pods) === reach) yield pods;
+    }
+  }
 }
 
 /** Leaves out the budget's own copies, which would otherwise be compared for each workload. */

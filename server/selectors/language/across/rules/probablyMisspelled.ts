@@ -157,8 +157,9 @@ function typoIn(
       if (search.mayBePatched(requirement, entry, entry, typo.part === 'value')) return undefined;
 
       search.count(SPELLING_COST * costOf(selector.requirements));
-      if (!typo.isSpelling && (mayBeTemplated || !lacksOnly(requirement, selector, entry)))
+      if (!typo.isSpelling && (mayBeTemplated || !lacksOnly(requirement, selector, entry))) {
         continue;
+      }
 
       const label = cellText(labelSelectorOf([requirement]).toString());
       const near = typo.isSpelling

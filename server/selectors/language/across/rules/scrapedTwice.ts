@@ -76,8 +76,9 @@ function scrapedPort(
   const resolve = ({ target }: Port): string | undefined =>
     pods === undefined || isNumber(target) ? target : declaredPort(pods, target);
   const ports = portsOf(service).filter(resolve);
-  if (endpoint.name !== '')
+  if (endpoint.name !== '') {
     return ports.filter(({ name }) => name === endpoint.name).map(resolve)[0];
+  }
 
   // Prometheus finds every declared port of a Pod behind a Service, also those that the Service lacks.
   return pods && endpoint.target && ports.length > 0

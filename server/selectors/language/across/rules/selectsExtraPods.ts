@@ -63,8 +63,9 @@ export function checkExtraPods(
 }
 
 function effectOn({ object }: IndexedObject, targets: readonly string[]): string {
-  if (object.isHeadless)
+  if (object.isHeadless) {
     return 'Its DNS name returns their addresses too, but they declare none of its ports.';
+  }
 
   const number = targets.find(isNumber);
   return number === undefined

@@ -50,8 +50,10 @@ export function checkSelection(
   const found = report(search, owner, selection, { ...miss, failing });
 
   // No label is wrong, so only the namespace differs.
-  if (failing.length === 0)
+  if (failing.length === 0) {
     return search.unlessMoved(found, miss.entry, written.hasNamespaceSelector);
+  }
+
   if (search.index.overlays.above(owner.path).size > 0) return [found];
 
   // A kustomization that is not in the index may still add the label.
@@ -158,8 +160,9 @@ function isTrackingLabel(
   { key, values }: SelectorRequirement,
   { role }: ObjectSummary,
 ): boolean {
-  if (role === 'pods' || !/^(?:app\.kubernetes|argocd\.argoproj)\.io\/instance$/.test(key))
+  if (role === 'pods' || !/^(?:app\.kubernetes|argocd\.argoproj)\.io\/instance$/.test(key)) {
     return false;
+  }
 
   const named = search.named('operator', values[0], Distance.far);
   return some(named, ({ object }) => object.kind === 'Application');
@@ -233,8 +236,9 @@ function mayComeFromElsewhere(
   selection: ObjectSelection,
   miss: NearMiss,
 ): boolean {
-  if (wasSelected(selection, miss.entry.object))
+  if (wasSelected(selection, miss.entry.object)) {
     return mayHaveMoved(search, selection, miss.entry.object);
+  }
 
   const { requirements, matchNames } = selection;
   const { namespace } = miss.entry.object;
@@ -340,8 +344,10 @@ function monitorHint(
   service: IndexedObject,
 ): string {
   if (selection.purpose !== 'monitor' || selection.target !== 'services') return '';
-  if (isOnPods(search, selection))
+
+  if (isOnPods(search, selection)) {
     return ` Only Pods have these labels, and a ${kind} reads those of Services.`;
+  }
 
   return isInSelectorOf(service.object, selection)
     ? ` A ${kind} reads the Service's metadata.labels, not its selector.`

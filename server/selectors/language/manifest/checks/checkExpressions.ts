@@ -200,8 +200,10 @@ class ExpressionParser {
 
     const { tree, rules } = this;
     const { node, text } = field;
-    if (name === 'key' && rules.kind === 'nodeField')
+    if (name === 'key' && rules.kind === 'nodeField') {
       return NODE_FIELDS.flatMap((each) => replaceScalarFix(tree, node, each.text));
+    }
+
     if (name === 'key') return keyFixes(tree, node, text);
     if (name === 'value') return valueFixes(tree, node, text);
 

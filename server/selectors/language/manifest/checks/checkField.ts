@@ -151,8 +151,9 @@ export class FieldChecker {
     const named = shown === undefined ? path : path.replace(/metadata\.labels$/, shown);
     const rules = this.labelRules(field, 'ObjectMeta', named);
     parseLabels(this.tree, value, rules, this.collector);
-    if (rule.options.isDeprecated === true)
+    if (rule.options.isDeprecated === true) {
       this.collector.add(anchor, 'common-labels', COMMON_LABELS);
+    }
   }
 
   private checkText(field: ManifestSelectorField): void {
@@ -181,8 +182,10 @@ export class FieldChecker {
     const key = checkString(this.collector, value, goField);
 
     // Upstream: `validatePodAffinityTerm`, `ValidateTopologyKey`.
-    if (key === '' && path.endsWith('.topologyKey'))
+    if (key === '' && path.endsWith('.topologyKey')) {
       this.collector.add(value.span, 'request', required(path, 'can not be empty').message);
+    }
+
     if (key === undefined || key === '') return;
 
     const [error] = labelKeyErrors(key);
@@ -351,8 +354,10 @@ export class FieldChecker {
     this.checkRequirements(field, value, read.requirements);
 
     // A workload's own template shows which value is meant.
-    if (rule.options.kindInError === undefined)
+    if (rule.options.kindInError === undefined) {
       checkEmptyValues(collector, value, read.requirements);
+    }
+
     const isEmpty = read.requirements.length === 0 && read.isComplete;
     if (isEmpty) this.reportEmptySelector(field);
     else {
@@ -361,9 +366,9 @@ export class FieldChecker {
     }
 
     checkGeneratedSelector(collector, field, read);
-    if (rule.options.isCilium)
+    if (rule.options.isCilium) {
       collector.addSelector(ciliumSelector(this.tree, object, field, read));
-    else this.addSelector(field, reportedForm(rule.form), [read], emptyMeaning(field));
+    } else this.addSelector(field, reportedForm(rule.form), [read], emptyMeaning(field));
   }
 
   private addSelector(
@@ -401,8 +406,10 @@ export class FieldChecker {
     const isImmutable = field.rule.options.kindInError !== undefined;
     for (const kind of ['label', 'field'] as const) {
       const requirements = all.filter((each) => each.kind === kind);
-      for (const each of findContradictions(requirements, kind))
+      for (const each of findContradictions(requirements, kind)) {
         collector.addIfCertain(value, each.at.span, 'contradiction', contradictionText(each));
+      }
+
       for (const { span } of findDuplicates(requirements)) {
         const edit = isEditable ? removeListItem(tree.text, span) : undefined;
         const fixes = optionalFix('Remove', edit && [edit]);

@@ -175,8 +175,9 @@ class LabelParser {
     const { key, keySpan } = this.entry;
     const read = scalarValue(key);
     const text = read && mapKeyText(read);
-    if (text === undefined || this.tree.isTemplated(text, keySpan) || this.isReplacedByYtt(text))
+    if (text === undefined || this.tree.isTemplated(text, keySpan) || this.isReplacedByYtt(text)) {
       return undefined;
+    }
 
     const written = typeof key.value === 'string' ? key.value : '';
     if (text !== written) {

@@ -47,8 +47,9 @@ export function checkMatchLabelKeys(
     if (others.has(key)) tell(`${path}[${i}]`, 'mismatchLabelKeys');
 
     // The key is asked for twice once the Pod's own value was added to the selector.
-    else if (asked.has(key) && mayHaveLabel(tree, object, path, key))
+    else if (asked.has(key) && mayHaveLabel(tree, object, path, key)) {
       tell(`${term}[${i}]`, 'labelSelector');
+    }
   });
 }
 

@@ -152,8 +152,9 @@ export function checkMissingSelector(collector: DiagnosticCollector, object: Kub
   if (stringValue(tree.field(object.value, 'apiVersion')) !== 'apps/v1') return;
 
   const [first] = tree.itemsAt(spec, 'template.spec.containers');
-  if (!first || !tree.field(first, 'image') || !tree.fieldAt(spec, 'template.metadata.labels'))
+  if (!first || !tree.field(first, 'image') || !tree.fieldAt(spec, 'template.metadata.labels')) {
     return;
+  }
 
   const message =
     'Add a selector for the labels of the template, unless Kustomize adds it. spec.selector: Required value';
@@ -215,8 +216,9 @@ export function checkGeneratedSelector(
 
   // A Job may get `manualSelector` from a template, or from the object that it patches.
   if (!isJob) collector.add(span, 'request', message);
-  else if (isCertainlyGenerated(collector.tree, field))
+  else if (isCertainlyGenerated(collector.tree, field)) {
     collector.addOmission({}, span, 'request', message);
+  }
 }
 
 function hasManualSelector(tree: YamlTree, { parent }: ManifestSelectorField): boolean {

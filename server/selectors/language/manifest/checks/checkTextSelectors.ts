@@ -12,9 +12,9 @@ export function checkTextSelectors(collector: DiagnosticCollector, document: Lin
     collector.tree,
     (found) => {
       if (found.isOverridden === true) reportRepeatedFlag(collector, found);
-      if (found.unquoted === undefined)
+      if (found.unquoted === undefined) {
         checkTextSelector(collector, found.text, found, document.fields);
-      else reportUnquotedSelector(collector, found);
+      } else reportUnquotedSelector(collector, found);
     },
     (span, message) => collector.addNotChecked(span, message),
     (span, message) => collector.add(span, 'no-effect', message),

@@ -76,8 +76,9 @@ export function reportDeprecatedExpressions(
     if (key === undefined || message === undefined) return;
 
     keys ??= keysOfAllTerms(tree, object, path);
-    if (!keys.has(successorIn(message) ?? ''))
+    if (!keys.has(successorIn(message) ?? '')) {
       reportDeprecatedKey(collector, field, key, `${path}[${i}].key`);
+    }
   });
 }
 

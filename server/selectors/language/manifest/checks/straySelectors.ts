@@ -30,8 +30,9 @@ export function checkStraySelectors(
       const checker = new FieldChecker(collector, object, fields);
       const before = collector.selectors.length;
       collector.guess(() => {
-        for (const field of findSelectorsByShape(collector.tree, object, objectNodes))
+        for (const field of findSelectorsByShape(collector.tree, object, objectNodes)) {
           checker.check(field);
+        }
       });
       checkWellKnownKeys(collector, collector.selectors.slice(before));
     }
@@ -93,13 +94,16 @@ function reportMisplacedFields(collector: DiagnosticCollector, object: KubeObjec
   const { tree } = collector;
   visitPlaces(tree, rootPlace(object), (place) => {
     const { name, path, fields } = place;
-    if (OPAQUE_FIELD.test(name) || holdsAnchors(place) || !hasCertainPath(tree, place))
+    if (OPAQUE_FIELD.test(name) || holdsAnchors(place) || !hasCertainPath(tree, place)) {
       return false;
+    }
+
     if (fields !== undefined || path.endsWith(']')) return true;
 
     // Where a template chooses the kind, the table has only the fields that all choices share.
-    if (!SELECTOR_FIELD_NAME.test(name))
+    if (!SELECTOR_FIELD_NAME.test(name)) {
       return object.resource !== undefined || path !== `spec.${name}`;
+    }
 
     const all = [...pathsOf(object.selectorFields, name)];
 
@@ -157,8 +161,10 @@ const MEMBERS: Readonly<Partial<Record<SelectorForm, readonly string[]>>> = {
 /** The paths at which the table has a field of this name. */
 function* pathsOf({ rule, fields, items }: FieldTree, name: string, path = ''): Generator<string> {
   // A Service has its labels directly in the selector.
-  if (rule?.form === 'map' && name === 'matchLabels' && path.endsWith('.selector'))
+  if (rule?.form === 'map' && name === 'matchLabels' && path.endsWith('.selector')) {
     yield path.slice(1);
+  }
+
   const members = (rule && MEMBERS[rule.form]) ?? [];
   for (const key of [...members, ...fields.keys()]) {
     if (`.${key}`.endsWith(`.${name}`)) yield `${path}.${key}`.slice(1);

@@ -98,8 +98,9 @@ function visitMap(tree: YamlTree, map: YAMLMap, visitors: (value: unknown) => Vi
         target: beside.read().target,
         emptyMeaning: 'unknown',
       } as const;
-      for (const text of stringsIn(tree, value))
+      for (const text of stringsIn(tree, value)) {
         visitors(value).visit({ ...place, text, mayBeProse: true });
+      }
     } else if (SHELL_KEY.test(name)) visitShell(tree, beside, { name, value }, visitors(value));
     return isMap(value) || isSeq(value) ? [value] : [];
   });
@@ -181,8 +182,9 @@ function visitShell(
   // The command's own words were already visited.
   const start = words[0]?.text.toDocument({ start: 0, end: 0 }).start ?? 0;
   for (const found of commandSelectors([...before, ...words])) {
-    if (found.isCertain && found.anchor.start >= start && !tree.overlapsTemplate(found.anchor))
+    if (found.isCertain && found.anchor.start >= start && !tree.overlapsTemplate(found.anchor)) {
       visitors.visit(locateSelector(found));
+    }
   }
 
   for (const item of value.items) if (isScalar(item)) visitScript(tree, item, visitors);
@@ -233,8 +235,9 @@ function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }
 
     const toDocument = (part: Span): Span => mapped.toDocument(inner.toDocument(part));
     const shell = { text: inner.text, encoding: undefined, toDocument };
-    for (const found of parseScript(inner.text).commands.flatMap(commandSelectors))
+    for (const found of parseScript(inner.text).commands.flatMap(commandSelectors)) {
       if (found.isCertain) visit(locateSelector(found, shell));
+    }
   }
 
   const inKubectl = read.flatMap((words) => {

@@ -56,8 +56,10 @@ export function checkMembers(
     if (rules.members.includes(name)) reportRepeatedKey(collector, seen.get(name), entry);
 
     // A chart may have settings of its own beside the members.
-    else if (!collector.isGuessing || nearest(name, rules.members).length > 0)
+    else if (!collector.isGuessing || nearest(name, rules.members).length > 0) {
       reportUnknownField(collector, entry, rules);
+    }
+
     seen.set(name, entry);
   }
 }

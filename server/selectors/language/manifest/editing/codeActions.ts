@@ -80,8 +80,9 @@ export class ActionFinder {
     for (const object of findKubeObjects(tree, fileName)) {
       visitSelectorFields(tree, object.selectorFields, object.value, {
         visitField: (field) => {
-          if (contains(field.value.region, this.at) && mayRewrite(tree, object, field))
+          if (contains(field.value.region, this.at) && mayRewrite(tree, object, field)) {
             this.inField(field);
+          }
         },
       });
     }
@@ -117,10 +118,11 @@ export class ActionFinder {
     if (command === undefined) this.found.push(...textActions(text, tree.text, at));
     else {
       const { shell, text: inShell } = command;
-      for (const fix of textActions({ kind, text: inShell }, shell.text, offsetInText(shell, at)))
+      for (const fix of textActions({ kind, text: inShell }, shell.text, offsetInText(shell, at))) {
         this.found.push(
           ...optionalFix(fix.title, shellEdits(tree, shell, fix.edits, isInFlow), false),
         );
+      }
     }
 
     if (kind === 'label' && text.mayBeProse === true) this.found.push(...textToObject(tree, text));
@@ -463,8 +465,9 @@ function expressionLabel(
   tree: YamlTree,
   item: YamlValue,
 ): { readonly pair: LabelText; readonly key: string } | undefined {
-  if (!item.isEditable || !hasNoAnchorOrTag(item.node) || hasSpecialSyntax(tree, item.span))
+  if (!item.isEditable || !hasNoAnchorOrTag(item.node) || hasSpecialSyntax(tree, item.span)) {
     return undefined;
+  }
 
   const [value, ...others] = tree.itemsAt(item, 'values');
   const isIn = stringValue(tree.field(item, 'operator')) === 'In';

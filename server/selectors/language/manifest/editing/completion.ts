@@ -240,8 +240,10 @@ export class CompletionFinder {
     const hasCall = callsIn(this.tree, this.text, anchor, value).length > 0;
     const layout = hasCall ? undefined : block;
     const map = { target, layout, hasCall, isInMap: true };
-    if (isScalar(value.node) && block !== undefined)
+    if (isScalar(value.node) && block !== undefined) {
       this.complete(value.node, { ...map, kind: 'labelKey', isKey: true });
+    }
+
     const entries = this.tree.entries(value);
     const alreadyUsed = withoutCursor(entries.map(({ key }) => String(key.value)));
     const otherLabels = entries
@@ -253,8 +255,9 @@ export class CompletionFinder {
       if (this.isIn(entry.keySpan)) {
         const isKey = this.isColonAdded || (entry.isMissingColon && this.isImplicit(entry));
         this.complete(entry.key, { ...known, kind: 'labelKey', alreadyUsed, isKey });
-      } else
+      } else {
         this.complete(entry.node, { ...known, kind: 'labelValue', key: String(entry.key.value) });
+      }
     }
   }
 

@@ -68,8 +68,9 @@ export function findKubeObjects(tree: YamlTree, fileName = ''): KubeObject[] {
   if (all('kind').some((each) => stringValue(each) !== kind) && all('spec').length > 1) return [];
 
   const items = listItems(tree, root, kind);
-  if (items === undefined || !isSeq(items.node))
+  if (items === undefined || !isSeq(items.node)) {
     return withWrapped(tree, parseObject(tree, root, versions, kinds));
+  }
 
   const itemKind = kind.replace(/List$|^Template$/, '');
   return tree.items(items).flatMap((item) => parseListItem(tree, item, versions, itemKind));
@@ -201,8 +202,9 @@ function parseKind(
     typeof kinds === 'string' ? [kinds] : kinds.map((kind) => untemplatedText(tree, kind));
   const written =
     versions.length === 0 ? [ANY_VERSION] : versions.map((each) => parseVersion(tree, each));
-  if (!names.includes(undefined))
+  if (!names.includes(undefined)) {
     return { versions: written, kinds: names.flatMap((name) => name ?? []) };
+  }
 
   const isWorkload =
     written.every(({ group = 'apps' }) => group === 'apps') &&

@@ -442,11 +442,12 @@ export function visitSelectorFields(
   }
 
   if (visitor.triesTemplatedKeys && node.fields.has(REQUIRED_TERMS)) {
-    for (const value of tree.entries(object).filter((it) => tree.overlapsTemplate(it.keySpan)))
+    for (const value of tree.entries(object).filter((it) => tree.overlapsTemplate(it.keySpan))) {
       for (const [name, below] of node.fields) {
         const place = { value, anchor: value.keySpan, path: `${path}.${name}`, parent: object };
         visitValue(tree, below, place, visitor);
       }
+    }
   }
 
   const { items } = node;

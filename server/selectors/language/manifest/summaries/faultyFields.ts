@@ -44,8 +44,10 @@ export function withFaults(
 
     if (!value.isEditable) return;
 
-    for (const entry of tree.entries(value))
+    for (const entry of tree.entries(value)) {
       visit(entry, [...path, String(entry.key.value)], object);
+    }
+
     for (const [i, item] of tree.items(value).entries()) visit(item, [...path, String(i)], object);
   };
 
@@ -82,17 +84,20 @@ function faultsOf(error: LabelDiagnostic, path: FieldPath, object: Fault): Fault
 }
 
 function repairingPaths(path: FieldPath, { code, omission }: LabelDiagnostic): FieldPath[] {
-  if (omission?.isSelector === true)
+  if (omission?.isSelector === true) {
     return [
       [...path, 'matchLabels', '*'],
       [...path, 'matchExpressions'],
     ];
+  }
 
   // An operator and its values are valid only together, as are the parts of a term.
   const item = path.findLastIndex((step) => /^\d+$/.test(step));
   if (item >= 0 && code === 'operator') return [[...path.slice(0, item + 1), 'operator']];
-  if (item >= 0 && code === 'values')
+
+  if (item >= 0 && code === 'values') {
     return ['operator', 'values'].map((field) => [...path.slice(0, item + 1), field]);
+  }
 
   const own = item >= 0 && code === 'request' ? path.slice(0, item + 1) : path;
 

@@ -78,8 +78,9 @@ function controllerOf({ stored, labels }: ObjectSummary): ObjectName | undefined
 
   for (const [key, kind] of HASH_LABELS) {
     const ending = `-${labels.get(key) ?? '\n'}`;
-    if (controller.name?.endsWith(ending))
+    if (controller.name?.endsWith(ending)) {
       return { kind, name: controller.name.slice(0, -ending.length) };
+    }
   }
 
   return controller;

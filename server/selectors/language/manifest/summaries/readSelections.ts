@@ -89,8 +89,10 @@ class SelectionReader {
     if (spec === undefined) return undefined;
 
     // A template may write either field.
-    if (!tree.lacks(spec, 'maxUnavailable'))
+    if (!tree.lacks(spec, 'maxUnavailable')) {
       return tree.lacks(spec, 'minAvailable') ? 'scale' : undefined;
+    }
+
     if (this.textAt('spec.minAvailable')?.endsWith('%')) return 'scale';
 
     const minimum = tree.field(spec, 'minAvailable')?.node;
@@ -103,8 +105,9 @@ class SelectionReader {
     if (selector === undefined) return {};
 
     const list = tree.field(selector, 'matchNames');
-    if (!list || !tree.isCertain(selector) || isTrue(tree.field(selector, 'any')))
+    if (!list || !tree.isCertain(selector) || isTrue(tree.field(selector, 'any'))) {
       return { hasNamespaceSelector: true };
+    }
 
     const names = tree.items(list).map((item) => untemplatedText(tree, item) ?? '');
     const isKnown = names.length > 0 && names.length <= MAX_NAMESPACES && !names.includes('');
@@ -166,13 +169,15 @@ class SelectionReader {
       each.key === NAMESPACE_NAME_LABEL ? wantedValues(each) : [],
     );
     const namespace = others.length > 0 ? undefined : first;
-    if (this.tree.field(value, 'matchLabels'))
+    if (this.tree.field(value, 'matchLabels')) {
       this.outerPeers.push({
         ...peer,
         namespace,
         path: path.split(/\W+/),
         namespacesBeside: namespaces?.requirements ?? [],
       });
+    }
+
     return namespace === undefined ? undefined : { ...peer, namespace, namesNamespace: true };
   }
 

@@ -39,8 +39,9 @@ export function summarizeFile(
 }
 
 function summarizeKustomization(text: string, folder: string): Omit<FileSummary, 'objects'> {
-  if (text.length > MAX_HANDWRITTEN_LENGTH)
+  if (text.length > MAX_HANDWRITTEN_LENGTH) {
     return { editedKeys: ['*'], overlay: unreadKustomization(text, folder) };
+  }
 
   return {
     editedKeys: /^transformers:/im.test(text) ? ['*'] : findEditedKeys(text),

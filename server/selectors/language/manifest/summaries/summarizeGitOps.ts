@@ -34,8 +34,10 @@ export function summarizeGitOps(
     kind === 'Kustomization'
       ? specs.filter((at) => tree.field(at, 'targetNamespace'))
       : sources.filter((at) => tree.fieldAt(at, 'kustomize.namespace'));
-  if (moving.length > 0)
+  if (moving.length > 0) {
     return { toolChanges, movedFolders: moving.map((at) => folderOf(tree, at)) };
+  }
+
   return toolChanges.length > 0 ? { toolChanges } : undefined;
 }
 

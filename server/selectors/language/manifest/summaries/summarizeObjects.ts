@@ -88,8 +88,9 @@ export function summarizeObject(
     ...(kind === WORKLOAD_ENTRY && readEntryLabels(tree, value)),
     ...(spec && takesSelector && tree.lacks(spec, 'selector') && { selectorGap: spec.keySpan }),
   };
-  if (role !== 'namespaces' || name === undefined)
+  if (role !== 'namespaces' || name === undefined) {
     return { ...summary, ...readSelectorKeys(tree, value, summary) };
+  }
 
   const labels = new Map([...summary.labels, [NAMESPACE_NAME_LABEL, name]]);
   return { ...summary, labels, selectorKeys: [NAMESPACE_NAME_LABEL] };
@@ -186,8 +187,9 @@ function readLabels(
     }
 
     // A template may write another branch of the same key.
-    if (tree.entries(at, (key) => key === step).length > 1)
+    if (tree.entries(at, (key) => key === step).length > 1) {
       return { labels: new Map(), unknownKeys: undefined };
+    }
 
     at = entry;
   }

@@ -77,8 +77,9 @@ describe('a row with a count', () => {
     for (const input of [
       table(['count'], [`"${count}"`]),
       `${count} list /api/v1/pods scanner/v1\n`,
-    ])
+    ]) {
       expect(await counts(input)).toEqual([[...Object.values(KEY), 4200]]);
+    }
   });
 
   it.each([

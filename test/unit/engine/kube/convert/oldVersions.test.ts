@@ -23,8 +23,9 @@ describe('the table of versions', () => {
   });
 
   it('reaches the current version in one step', () => {
-    for (const { kind, to } of CURRENT_STEPS)
+    for (const { kind, to } of CURRENT_STEPS) {
       expect(currentVersion({ apiVersion: to, kind })).toBe(to);
+    }
   });
 
   it.each([null, 7, 'text', [null, 7, []], {}])('takes %j in place of any member', (odd) => {

@@ -110,8 +110,9 @@ describe('damaged protobuf', () => {
   it('gives an object or a DecodeError at every truncation', () => {
     for (const fixture of objects) {
       const value = protobufOf(fixture);
-      for (let length = 0; length < value.length; length++)
+      for (let length = 0; length < value.length; length++) {
         outcome(value.subarray(0, length), fixture);
+      }
     }
     expect(outcome(protobufOf(objects[0]!).subarray(0, 4), objects[0]!)).toBe('empty body');
     expect(outcome(new Uint8Array(), objects[0]!)).toBe('empty data');

@@ -116,8 +116,9 @@ describe('a search', () => {
     expect(foundIn(widget('{"hosts":{"db.example":5432}}'), 'db.ex')).toBe(
       'spec.hosts["db.example"]',
     );
-    for (const text of ['543', 'metadata', 'name', 'kind', '0'])
+    for (const text of ['543', 'metadata', 'name', 'kind', '0']) {
       expect(foundIn(widget('5432'), text)).toBe('');
+    }
   });
 
   it('finds a number that equals the text, however it is stored', () => {
@@ -125,8 +126,9 @@ describe('a search', () => {
     expect(foundIn(port, '5432')).toBe('spec.containers[0].ports[0].containerPort');
     expect(foundIn(port, '543')).toBe('');
     expect(foundIn(widget('[1, 5.432e3]'), '5432')).toBe('spec[1]');
-    for (const text of ['-7', '0.5', '9007199254740993'])
+    for (const text of ['-7', '0.5', '9007199254740993']) {
       expect(foundIn(widget(text), text)).toBe('spec');
+    }
     expect(foundIn(widget('true'), 'true')).toBe('');
   });
 
@@ -261,8 +263,9 @@ describe('a search and the printed JSON', () => {
       const whole = Buffer.from(bytes).toString('base64');
       const text = whole.slice(start % whole.length).slice(0, length + 1);
       const map = encodeEnvelope('v1', 'ConfigMap', entry(3, 'logo', bytes));
-      for (const value of [pod(field(90, bytes)), pod(field(900, bytes)), map])
+      for (const value of [pod(field(90, bytes)), pod(field(900, bytes)), map]) {
         expect(foundIn(value, text)).not.toBe('');
+      }
     });
     fc.assert(property, runs(300, 10_000));
   });

@@ -69,13 +69,14 @@ function serve(api: Api) {
   const get = (path: string) => {
     const reply = replies[path.replace(/\?.*/, '')];
     const status = path === '/metrics' || forbids?.test(path) ? 403 : 404;
-    if (reply === undefined || status === 403)
+    if (reply === undefined || status === 403) {
       throw new StatusError(String(status), {
         status,
         reason: '',
         upstream: '',
         continueToken: '',
       });
+    }
     return Readable.from([JSON.stringify(reply)]);
   };
   const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);

@@ -35,8 +35,9 @@ const objectsOf = (bytes: number) =>
   }));
 
 function reply({ pathname, searchParams: query }: URL, isMetadata: boolean, bytes: number): object {
-  if (pathname === '/api/v1/namespaces')
+  if (pathname === '/api/v1/namespaces') {
     return { items: NAMESPACES.map((name) => ({ metadata: { name } })) };
+  }
   const namespace = /namespaces\/(\w+)\//.exec(pathname)?.[1];
   const keyOf = ({ metadata }: { metadata: { namespace: string; name: string } }): string =>
     `${namespace === undefined ? `/${metadata.namespace}` : ''}/${metadata.name}`;

@@ -68,8 +68,9 @@ async function watch(server: Server) {
       signal.throwIfAborted();
       throw new ClusterError('no answer in 15 s', { kind: 'timeout' });
     }
-    if (reply === 'throttled')
+    if (reply === 'throttled') {
       throw new StatusError('429', { status: 429, reason: '', upstream: '', continueToken: '' });
+    }
     await (reply === 'silent' ? once(signal, 'abort') : pause(1000 * reply, signal));
     signal.throwIfAborted();
     yield answer(path, server);
@@ -78,10 +79,11 @@ async function watch(server: Server) {
     yield '\n';
   };
   const { signal } = stop;
-  if (server.stopAt !== undefined)
+  if (server.stopAt !== undefined) {
     setTimeout(() => {
       stop.abort();
     }, 1000 * server.stopAt);
+  }
   const frozenClock = { ...clock, monotonic: () => 0 };
   const read = (text: AsyncIterable<string>) =>
     readScrape('prod', text, { clock: frozenClock, signal });

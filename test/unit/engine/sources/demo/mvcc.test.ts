@@ -120,15 +120,15 @@ describe('MvccStore', () => {
             model.change([], gone, '');
           } else {
             const at = Math.round(one.compact * model.revision);
-            if (at <= model.compacted)
+            if (at <= model.compacted) {
               expect(() => {
                 store.compact(BigInt(at));
               }).toThrow(compactedText);
-            else if (at > model.revision)
+            } else if (at > model.revision) {
               expect(() => {
                 store.compact(BigInt(at));
               }).toThrow(futureText);
-            else {
+            } else {
               store.compact(BigInt(at));
               model.compacted = at;
             }
@@ -188,8 +188,9 @@ describe('MvccStore', () => {
     expectCounts(store, { ...range, revision: loaded }, 1000);
     expectCounts(store, { ...range, revision: loaded + 1n }, 990);
     expectCounts(store, { ...range, revision: 0n }, 992);
-    for (let round = 0; round < 2; round++)
+    for (let round = 0; round < 2; round++) {
       for (let i = 0; i < 1000; i++) store.put(name(i), utf8('more'));
+    }
     expectCounts(store, { ...range, revision: loaded }, 1000);
     expectCounts(store, { ...range, revision: 11n }, 10);
     expectCounts(store, { ...range, revision: 0n }, 1001);

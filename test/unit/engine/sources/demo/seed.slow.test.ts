@@ -12,8 +12,9 @@ function rows(store: MvccStore, prefix: string) {
 
 function fingerprint(store: MvccStore): string {
   const hash = createHash('sha256');
-  for (const kv of rows(store, ''))
+  for (const kv of rows(store, '')) {
     hash.update(kv.key).update(kv.value).update(`${kv.modRevision}`);
+  }
   return hash.digest('hex');
 }
 

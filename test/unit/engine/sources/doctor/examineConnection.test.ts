@@ -63,8 +63,9 @@ async function diagnosed(
     },
     ...own,
   };
-  for await (const found of examineConnection(subject, new AbortController().signal, now))
+  for await (const found of examineConnection(subject, new AbortController().signal, now)) {
     return found;
+  }
   throw new Error('nothing was diagnosed');
 }
 

@@ -164,8 +164,9 @@ describe.each(['etcd', 'a snapshot'])('history on %s', (kind) => {
 
   it('selects by namespace, name, prefix and deletion, newest first', async () => {
     const { put, remove, list } = await start();
-    for (const path of ['shop/a', 'shop/ab', 'shop2/c', 'shop/a'])
+    for (const path of ['shop/a', 'shop/ab', 'shop2/c', 'shop/a']) {
       put(MAPS + path, object('a', {}));
+    }
     remove(`${MAPS}shop/a`);
     put(`${MAPS}shop/a`, object('a', {}));
     put('/registry/pods/shop/p', object('p', {}));

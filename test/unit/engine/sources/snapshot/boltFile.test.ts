@@ -48,8 +48,9 @@ it.each([
 it('refuses a root with a plain value in place of a bucket', () => {
   const bytes = shopDataFile();
   expect(open(bytes).buckets().has('key')).toBe(true);
-  for (const meta of [0, PAGE])
+  for (const meta of [0, PAGE]) {
     bytes.writeUInt32LE(0, bytes.readUInt32LE(meta + META.root) * PAGE + HEADER);
+  }
   expect(() => open(bytes).buckets()).toThrow('a bucket is damaged');
 });
 

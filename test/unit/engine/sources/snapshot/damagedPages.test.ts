@@ -82,8 +82,9 @@ describe('a file of etcd 3.6 without the write at its compacted revision', () =>
   function restored() {
     const data = dataFile(compactedAt600);
     const name = 'finishedCompactRev';
-    for (let at = data.bytes.indexOf(name); at >= 0; at = data.bytes.indexOf(name, at + 1))
+    for (let at = data.bytes.indexOf(name); at >= 0; at = data.bytes.indexOf(name, at + 1)) {
       data.bytes.writeBigInt64BE(5000n, at + name.length);
+    }
     return data;
   }
   async function healthOf(bytes: Buffer) {
@@ -102,10 +103,11 @@ describe('a file of etcd 3.6 without the write at its compacted revision', () =>
   it('may lack its newest revisions without a hash, with a wrong one, or with other damage', async () => {
     const { bytes } = restored();
     const { zero, leaves } = restored();
-    for (const each of [bytes, withHash(bytes, plain), withHash(zero(leaves[3]!))])
+    for (const each of [bytes, withHash(bytes, plain), withHash(zero(leaves[3]!))]) {
       expect((await healthOf(each)).damage?.lost.at(-1)).toEqual({
         from: expect.any(String) as string,
       });
+    }
   });
 });
 

@@ -21,8 +21,9 @@ beforeAll(async () => {
     truth.set(resource, (truth.get(resource) ?? 0) + key.length + bytes);
   };
   for (let i = 0; i < 120; i++) put(`/registry/configmaps/${i < 80 ? 'ci' : 'web'}/c${i}`, 100_000);
-  for (let i = 0; i < 1500; i++)
+  for (let i = 0; i < 1500; i++) {
     put(`/registry/pods/ns-${i % 5}/pod-${i}`, 4000 + ((i * 7919) % 1009));
+  }
   put('/registry/ranges/serviceips', 5000);
   reader = connect({ endpoints: [etcd.endpoint], clock: systemClock });
 });

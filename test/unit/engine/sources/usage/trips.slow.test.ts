@@ -142,8 +142,9 @@ it('stops reading ahead at 16 MB, and frees each range that was read', async () 
   const [read, ended] = [[0, 0, 0], new Set<number>()];
   const sources = read.map(async function* (_, i) {
     try {
-      while (++read[i]! < 10)
+      while (++read[i]! < 10) {
         yield await Promise.resolve({ bytes: 5 * MB, more: true } as RangeReply);
+      }
       yield { bytes: 0, more: false } as RangeReply;
     } finally {
       ended.add(i);

@@ -638,8 +638,9 @@ describe('a cache whose watch ends', () => {
     rig.world.revision = 99n;
     const waiting = rig.list();
     await settle();
-    for (let i = 0; i < 10; i++)
+    for (let i = 0; i < 10; i++) {
       rig.feeds.feed.tell(changed('created', `web/x${i}`, BigInt(11 + i)));
+    }
     const ended = await rig.cache.ended;
     expect(ended).toMatchObject({ code: 'cacheFull' });
     expect(ended?.message).toMatch(/^the watch cache stopped: 4 objects and 1 earlier state take/);

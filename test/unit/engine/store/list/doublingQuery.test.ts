@@ -68,8 +68,9 @@ it('offers nothing only if no label and limit take three requests', async () => 
     fc.asyncProperty(clusters, async (pods) => {
       if (doublingQuery(pods, true)) return;
       for (const label of new Set(pods.flatMap(({ labels }) => labels.map((l) => l.join('='))))) {
-        for (let limit = 1; limit <= pods.length; limit++)
+        for (let limit = 1; limit <= pods.length; limit++) {
           expect((await list(pods, label, limit)).requests).toBeLessThan(3);
+        }
       }
     }),
     runs(30, 1000),
@@ -117,6 +118,7 @@ it.each([
 ])('offers a label only if a selector can name it: %#', (key, value, isValid) => {
   const query = doublingQuery([...replicas(6, {}), ...replicas(1, { [key]: value })], false);
   expect(query?.labelSelector).toBe(isValid ? `${key}=${value}` : undefined);
-  if (query)
+  if (query) {
     expect(parseLabelSelector(query.labelSelector).matches(new Map([[key, value]]))).toBe(true);
+  }
 });

@@ -375,10 +375,11 @@ describe('an aborted list', () => {
     const running = testStore({ etcd: reader, decoder, clock }).getList(listOptions(), {
       signal: abort.signal,
       onRequest: (_, state) => {
-        if (state === 'progress')
+        if (state === 'progress') {
           setImmediate(() => {
             abort.abort();
           });
+        }
       },
     });
     const failed = await failureOf(running);

@@ -801,8 +801,9 @@ describe('a selector that matches the wrong thing', () => {
       IN_SHOP + own(''),
       workload('cart, namespace: shop', 'app: cart') + service('cart, namespace: ops', 'app: cart'),
     ];
-    for (const text of elsewhere)
+    for (const text of elsewhere) {
       expect(codes({ 'apps/a.yaml': text, 'cluster/b.yaml': applier })).toHaveLength(warnings);
+    }
   });
 
   it('follows the path of Flux to a base, and to the object that is missed', () => {

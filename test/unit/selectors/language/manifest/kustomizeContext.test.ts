@@ -85,8 +85,9 @@ describe('an error that a build may repair', () => {
     'components: [https://example.com/part]',
     'labels: [{pairs: {tier: db}, fields: [{path: spec/x}]}]',
   ])('is a warning with %s', async (rest) => {
-    for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')])
+    for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')]) {
       expect(await codes(text, listing(rest))).toEqual(['probably-invalid']);
+    }
   });
 
   it.each([
@@ -99,8 +100,9 @@ describe('an error that a build may repair', () => {
   });
 
   it('is not reported if the build replaces the label', async () => {
-    for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')])
+    for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')]) {
       expect(await codes(text, listing('commonLabels: {app: shop}'))).toEqual([]);
+    }
   });
 
   it.each([

@@ -170,8 +170,9 @@ describe('a curl command', () => {
     for (const text of [
       'curl -X DELETE https://h/api/v1/pods',
       'curl https://h/api/v1/pods -d @a.json',
-    ])
+    ]) {
       expect(found(text).map(([code]) => code)).toEqual(['query']);
+    }
   });
 });
 

@@ -254,8 +254,9 @@ describe('a list in a line of a script', () => {
     'curl https://h/api/v1/pods?fieldSelector=size%3D1',
   ])('leaves its block to a curl that can only be explained: %j', (curl) => {
     const line = 'X=$(kubectl get secret $NAME)';
-    for (const text of [`${line}\n${curl}`, `${curl}\n${line}`])
+    for (const text of [`${line}\n${curl}`, `${curl}\n${line}`]) {
       expect(open(text).queries()).toMatchObject([{ sent: { resource: 'pods' } }]);
+    }
   });
 
   it.each([

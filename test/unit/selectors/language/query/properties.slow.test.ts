@@ -104,11 +104,12 @@ function checkAll(text: string, yaml: boolean): void {
   }
   for (const { start, end } of marks) expect(text.slice(start, end)).not.toMatch(/[\r\n]/);
   for (const { fixes } of diagnostics) {
-    for (const fix of fixes)
+    for (const fix of fixes) {
       expectWithin(
         fix.edits.map(({ span }) => span),
         text.length,
       );
+    }
   }
   for (let offset = 0; offset <= text.length; offset++) {
     const spot = document.completionContextAt(offset);

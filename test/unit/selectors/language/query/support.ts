@@ -80,8 +80,9 @@ export function spot(
   const at = open(text, options, yaml).completionContextAt(offset);
   if (at === undefined) return undefined;
   const { span, choices, ...rest } = at;
-  if (span.start > offset || span.end < offset)
+  if (span.start > offset || span.end < offset) {
     throw new Error('the span does not hold the cursor');
+  }
   const replaced = text.slice(span.start, span.end);
   return { ...rest, replaced, choices: choices.map((choice) => choice.text) };
 }

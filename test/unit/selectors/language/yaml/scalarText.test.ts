@@ -176,8 +176,9 @@ describe('the text of a scalar', () => {
             const { start, end } = mapped.toDocument({ start: i, end: i + 1 });
             expect(start).toBeGreaterThanOrEqual(last);
             expect(end).toBeLessThanOrEqual(document.length);
-            if (/[a-z=!,]/.test(mapped.text[i]!))
+            if (/[a-z=!,]/.test(mapped.text[i]!)) {
               expect(document.slice(start, end)).toBe(mapped.text[i]);
+            }
             last = start;
           }
         },

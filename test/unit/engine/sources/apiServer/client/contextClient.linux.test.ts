@@ -325,8 +325,9 @@ describe('a long-lived client', () => {
     });
     const get = open();
     const sizes: unknown[] = [];
-    for (const path of ['/plain', '/chunked', '/gzip'])
+    for (const path of ['/plain', '/chunked', '/gzip']) {
       await get(path, { onReply: (size) => sizes.push(size) });
+    }
     expect(sizes).toEqual([3, undefined, undefined]);
   });
 
@@ -358,8 +359,9 @@ describe('a timeout of 10 minutes', () => {
       const seen = { hasHeaders: false, length: 0 };
       const onReply = (): void => void (seen.hasHeaders = true);
       const read = async (): Promise<string> => {
-        for await (const piece of client.get(path, { ...how, onReply }))
+        for await (const piece of client.get(path, { ...how, onReply })) {
           seen.length += piece.length;
+        }
         return 'complete';
       };
       const outcome = read().catch((error: unknown) => (error as Error).message);
@@ -895,9 +897,9 @@ describe('over TLS', () => {
         if (
           headers.authorization === 'Bearer new' ||
           (socket instanceof TLSSocket && socket.authorized)
-        )
+        ) {
           response.end('ok');
-        else if (headers.authorization) response.writeHead(401).end();
+        } else if (headers.authorization) response.writeHead(401).end();
         else response.writeHead(403).end('User "system:anonymous" cannot get this');
       }, certificates);
       write('.kube/ca', readFileSync(certificates.ca, 'utf8'));

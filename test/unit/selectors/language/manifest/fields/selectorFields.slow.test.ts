@@ -183,8 +183,9 @@ describe('the rows of the table', () => {
   it('define what an empty selector means wherever one is reported', () => {
     for (const row of all.flatMap(({ rules }) => rules)) {
       if (row.options.kindInError !== undefined) expect(row.emptyMeaning).toBe('refused');
-      if (row.options.isSurprising === true)
+      if (row.options.isSurprising === true) {
         expect(['all', 'none', 'spread']).toContain(row.emptyMeaning);
+      }
     }
   });
 
