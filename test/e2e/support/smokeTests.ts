@@ -116,9 +116,12 @@ export function smokeTests({ workbench, restart, readClipboard }: Launcher): voi
   });
 
   it('restores the panel at a second start, and draws the pages of a new list', async () => {
-    await ListPanel.open(workbench());
+    const before = await ListPanel.open(workbench());
     // A narrow panel draws no bars.
     await workbench().palette('View: Close Editors in Other Groups');
+    // The other connections have cleared the first run.
+    await before.connect('Demo cluster');
+    await before.run({ resource: 'pods', labels: 'app=nginx', limit: '100' });
     await restart();
     const panel = await ListPanel.find(workbench());
     await panel.totalsSay(/^100 Pods from \S+ keys · 7 requests/);

@@ -126,7 +126,7 @@ it('scans each Pod once in a walk, and does not advise resourceVersion=0', async
   const [newest, older] = [await run(...walk), await run(...walk, '--kubernetes-version=1.37')];
   expect(newest).toMatch(/API server +scans [^:]+: 2,000 objects/);
   expect(newest).not.toContain('With resourceVersion=0: saves');
-  expect(older).toMatch(/API server +scans [^:]+: 5,000 objects/);
+  expect(older).toContain('no keys from etcd, and scan 5,000 Pods');
   expect(older).toContain('With resourceVersion=0: saves');
 });
 

@@ -46,6 +46,16 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: 'The tool has no such flag. The doubt stays: the assumed version, the unknown figures, the unchecked selectors.',
   },
   {
+    text: /^no \S+ found \(--verbose counts each term\)$/,
+    from: ['MCP'],
+    why: 'The tool has no such flag. Its own message says that nothing was found.',
+  },
+  {
+    text: /^Without counts, our guess for the costliest: |^Costliest in a loop: |^### line \d+: |^For Kubernetes since /,
+    from: BOTH,
+    why: "The lines that lead a script's table. Each entry has its line, loop, way and server, and MCP has the costliest first.",
+  },
+  {
     text: /^\S+: .* has a finding$/,
     from: ['MCP'],
     why: 'It only points to one of the findings.',
