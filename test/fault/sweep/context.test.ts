@@ -129,7 +129,7 @@ const PODS = rowsLike(/\b(?:db|web|zk)-\d\b/g);
 const ETCD_PAGES: Gap = { request: /limit=1\b/, says: /not worked out/ };
 const VERSION: Gap = {
   request: /^\/version/,
-  says: /version could not be read|not worked out: .* in time/,
+  says: /version could not be read|\(unknown version, measured\)|not worked out: .* in time/,
 };
 const NO_METRICS: Gap = { request: /^\/metrics/, says: /metrics could not be read/ };
 const NO_SAMPLE: Gap = { request: /limit=/, says: /nothing was measured/ };
@@ -320,7 +320,7 @@ const cases: Case[] = [
     actions: ['Disconnect'],
     gaps: [
       { request: /limit=1\b|^\/version/, says: /"why":"(?:failed|timeout)"/ },
-      { request: /^\/metrics/, says: /"summary":"Kubernetes [^"]* by default/ },
+      { request: /^\/metrics/, says: /"settings":"defaults"/ },
     ],
     rows: PODS,
   },
