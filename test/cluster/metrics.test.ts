@@ -145,6 +145,8 @@ describe.skipIf(under === undefined)('the metrics of the API server', () => {
     ];
     const { stdout } = await etcdList(cluster, args);
     expect(stdout).toMatch(/^Most likely: From the watch cache/m);
-    expect(/Later\s+pages:\s+From\s+etcd/.test(stdout)).toBe(!keepsCompactedState);
+    expect(/otherwise\s+it\s+would\s+read\s+its\s+later\s+pages\s+from\s+etcd/.test(stdout)).toBe(
+      !keepsCompactedState,
+    );
   });
 });

@@ -369,8 +369,9 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     expect(await contents('shop')).toEqual(shopBefore);
   });
 
-  it('reads the backup with resources, serve and history', async () => {
+  it('reads the backup with resources, usage, serve and history', async () => {
     expect(await follow('etcd-list resources')).toMatch(/^persistentvolumes +3 /m);
+    expect(await follow('etcd-list usage')).toContain('snapshot intact');
     expect(await follow('etcd-list serve')).toMatch(/^cart +1\/1/m);
     expect(await follow('etcd-list history')).toMatch(/changed +shop\/settings .* data\.mode/);
   });

@@ -71,7 +71,7 @@ it("says what the user's API server does, but not on the demo", async () => {
     const params = { query: asked, toTheEnd: false, runId: 'one' };
     return (await client.request('etcdList/compareWays', params)).report.notes[0];
   };
-  expect(await firstNote()).toMatch(/^These figures are of our own runs\. .* Kubernetes 1\.33 /);
+  expect(await firstNote()).toMatch(/^These figures are of our own runs\. .* \(Kubernetes 1\.33, /);
 
   await client.request('etcdList/connectDemo', { pods: 100 });
   expect(await firstNote()).toMatch(/^Doubling pages /);

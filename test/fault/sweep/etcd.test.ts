@@ -242,12 +242,21 @@ const cases: Case[] = [
 const VERSION_READ = /(?:kube-apiserver-|ranges\/servicenodeports)(?: |$)/;
 const IGNORE_VERSION = /^editor (?:list|tree|completion|overview|usage)$/;
 
+/** Without the last compaction's revision, nothing proves who serves the later pages. */
+const BOTH_FIGURES: Gap = {
+  request: /compact_rev_key/,
+  says: /if any Pod changed|if its cache still has the revision/,
+};
+
 /** Lists read the stored version after their rows, and the editor reads it when it connects. */
 function withVersionGap(each: Case): Case {
   const gap: Gap = IGNORE_VERSION.test(each.command)
     ? { request: VERSION_READ, harmless: 'this job says nothing about the API server' }
-    : { request: VERSION_READ, says: /unknown version|assume|version and flags are unknown/ };
-  return { ...each, gaps: [gap, ...(each.gaps ?? [])] };
+    : {
+        request: VERSION_READ,
+        says: /version could not be read|unknown version|assume|version and flags are unknown/,
+      };
+  return { ...each, gaps: [gap, BOTH_FIGURES, ...(each.gaps ?? [])] };
 }
 
 sweep({
