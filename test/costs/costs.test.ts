@@ -148,7 +148,7 @@ function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
     const ranking = new RegExp(`^Most ${name}.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
     const named = ranking.matchAll(/(?:: line|could lines?) (\d)/g);
     const mayLead = Array.from(named, ([, line]) => Number(line));
-    if (leader === undefined) expect.soft(ranking).toMatch(/^$|none for certain/);
+    if (leader === undefined) expect.soft(ranking).toMatch(/^$|not certain/);
     else expect.soft(mayLead, text).toContain(leader);
   }
 }
