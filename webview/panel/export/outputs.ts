@@ -149,6 +149,7 @@ function writeClipboard(texts: Readonly<Record<string, string>>): boolean {
   };
 
   document.addEventListener('copy', write);
+  // oxlint-disable-next-line typescript/no-deprecated -- nothing else makes a copy event
   document.execCommand('copy');
   document.removeEventListener('copy', write);
   return isWritten;
