@@ -93,7 +93,7 @@ export function linkToThrottling(
   if (level !== undefined && levels.includes(level)) return 'measured';
   if (level !== undefined && !levels.includes(undefined)) return undefined;
 
-  // Whoever fills a priority level usually gets some of its 429s too.
+  // A client that fills a priority level usually gets some of its 429s too.
   const isThrottledToo = [...demand.comparedTraffic, ...demand.controllerWork]
     .filter(({ traffic }) => !traffic.isThrottledElsewhere)
     .flatMap(({ traffic }) => rowsWithin(traffic.rows, symptom.episode, input))

@@ -28,7 +28,7 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
     title: `${lane.name} ${lane.version}`.trim(),
     detail: joined(lane.details),
     does: (lane.needsVersion ? versionAdvice : undefined) ?? workText(lane),
-    // What was measured stands at the lane that ran.
+    // Only the lane that ran has a measured time and size.
     got: lane.hasRun || plan.ran === 'neither' ? gotDetails(plan) : [],
   }));
   const widest = (least: number, width: (lane: (typeof lanes)[number]) => number): number =>

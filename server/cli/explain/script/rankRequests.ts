@@ -95,7 +95,7 @@ function priceRequest(request: PricedRequest): RankedRequest | undefined {
   return { ...row, servedBy, keys, scanned, rows };
 }
 
-/** A list's figures as the table of `run` has them. With unknown matches, the list without selectors stands in. */
+/** A list's figures as the table of `run` has them. If its matches are unknown, prices it without its selectors. */
 function priceList(
   asked: ExplainRequest,
   facts: ServerFacts,

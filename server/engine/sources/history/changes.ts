@@ -120,8 +120,8 @@ export function findWriter(
 }
 
 /**
- * The only manager that owns all that changed. Undefined if the change removed something: whoever
- * did that leaves no trace, and the owner of what remains must not be blamed.
+ * The only manager that owns all that changed. Undefined if the change removed something: its
+ * writer leaves no trace, and the owner of what remains must not be blamed.
  */
 export function findOwner(older: JsonObject, newer: JsonObject): string | undefined {
   const isSame = changedPaths(older, newer).length === 0;

@@ -49,8 +49,8 @@ export class Inspector {
   }
 
   /**
-   * Compares the writes in the middle of a long history, or else the last ones. Whoever made most
-   * writes is in the middle, while the last ones may be those of a person who came to stop them.
+   * Compares the writes in the middle of a long history, or else the last ones. The main writer
+   * is in the middle, while the last ones may be those of a person who came to stop them.
    */
   private async inspect(history: KeyHistory): Promise<Writes> {
     const { key, isDeleted, oldWrites, revisions = [] } = history;
