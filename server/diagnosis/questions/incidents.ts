@@ -195,8 +195,9 @@ function symptomPart(
     const victims = kind === 'slow' ? [] : victimsOf(symptom, client, input);
     const accused = suspects.map((each) => accuse(each, symptom));
 
-    // A guess about a client must not hide that etcd is slow.
-    const keepsEtcd = client.link === 'guessed' && location?.kind === 'etcd';
+    // A guess about a client must not hide that etcd is slow. In traces, every link is a guess.
+    const isFromTraces = client.demand.mostAdded.isSlowOnly === true;
+    const keepsEtcd = client.link === 'guessed' && location?.kind === 'etcd' && !isFromTraces;
     const etcd = keepsEtcd ? [{ ...checkGuess(location, symptom, input), symptom }] : [];
     return { ...part, causes: [...accused, ...etcd, ...victims] };
   }
