@@ -270,7 +270,7 @@ describe('workloads that share an account and a user agent', () => {
     expect(finding?.workload).toBeUndefined();
   });
 
-  it('are told apart by their answers if only one is refused', async () => {
+  it('differ by their answers if only one is refused', async () => {
     const served = inPod(innocent.more!.pod!, '10.0.0.1', { every: 1, ms: 5 });
     const refused = { ...guilty, ms: 1, more: { ...guilty.more, code: 429 } };
     const { findings } = await calmReportOn([served, refused]);
