@@ -246,7 +246,9 @@ describe.skipIf(noBrowser)('round trips', () => {
     await open({});
     await panel.run();
     const fold = panel.page.locator('.chart-fold');
+    await fold.waitFor();
     await fold.press('Enter');
+    await panel.settled();
     expect(await fold.getAttribute('aria-expanded')).toBe('false');
     expect(await panel.page.locator('.chart').isVisible()).toBe(false);
     await panel.page.getByText('100 → 200 → 400 → … → 6,400').waitFor();

@@ -48,6 +48,7 @@ describe.skipIf(noBrowser)('Watch', () => {
     host.handlers.watchUpdate = () => new Promise((resolve) => (answer = resolve));
     await panel.run();
     await panel.page.locator('.switch[aria-disabled=false]').waitFor();
+    await panel.settled();
   }
 
   async function watch(): Promise<void> {
