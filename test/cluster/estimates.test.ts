@@ -132,9 +132,7 @@ it.skipIf(inject('cluster') === undefined)(
       if (real.rows === 0) continue;
       const grade = gradeSize(said.cost.sent.json, real.bytes);
       (list.labelSelector ? selected : others)[grade]++;
-      if (grade === 'unknown') {
-        expect.soft(list.resource, details).toMatch(/^(?:secrets|configmaps|carts)/);
-      }
+      if (grade === 'unknown') expect.soft(list.resource, details).toBe('secrets');
       // The objects of one app have one size, so any sample of them is right.
       else if (list.labelSelector.startsWith('app=')) expect.soft(grade, details).toBe('close');
     }

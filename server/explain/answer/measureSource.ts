@@ -121,8 +121,7 @@ async function measureServed(
     options.signal,
   );
   const start = continueToken !== '' && { startsAtToken: true };
-  const purpose = options.isSizeCheck && { isSizeCheck: true as const };
-  return sample && { asked, stored: { ...servedKeys(sample, target.name), ...start, ...purpose } };
+  return sample && { asked, stored: { ...servedKeys(sample, target.name), ...start } };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
 import { exactly } from '#common/text/estimatedFigure';
 import { isKeyPrefix } from '#common/text/keyPrefix';
-import { counted, roughBytes } from '#common/text/numbers';
+import { counted } from '#common/text/numbers';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import { nearestVersionText, otherEtcdText } from '#protocol/wording/planSentences';
 import type { ServingWay } from '#protocol/costs/estimate';
@@ -9,7 +9,7 @@ import { cheaperWays, isSmallList } from '#explain/cost/cheaperWays';
 import { estimateCost, fitsOneResponse } from '#explain/cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '#explain/cost/model';
 import { planRequest, type CostedPlan } from '#explain/cost/plan';
-import { mayMissLargeObjects, withoutDoubtfulSizes } from '#explain/cost/sizes';
+import { isSizeDoubtful, mayMissLargeObjects } from '#explain/cost/sizes';
 import {
   answerText,
   cacheFillNotes,
@@ -103,17 +103,13 @@ export function summarize(subject: Subject): Summary {
   const isOpen = asked.unknown !== undefined && asked.unknown.length > 0;
   const basis = isOpen ? NO_BASIS : subject.basis;
   const { known, text, sent } = basis;
-
-  // A doubtful size is not shown, but warnings and advice still rest on it.
-  const trusted = withoutDoubtfulSizes(plans.likely.list.resource, known);
-  const sampled = withSent(estimateCost(asked, facts, known), basis);
-  const cost = trusted === known ? sampled : withSent(estimateCost(asked, facts, trusted), basis);
+  const cost = withSent(estimateCost(asked, facts, known), basis);
 
   // A list that fits one page has no later ones.
   const plan = { ...plans.likely, laterWay: cost.laterWay };
 
   // A run that got its answer did not fail.
-  const failure = sent === undefined ? futureVersionText(plan, known) || tooLargeText(sampled) : '';
+  const failure = sent === undefined ? futureVersionText(plan, known) || tooLargeText(cost) : '';
   const served = answerText({ explanation: withoutUnusedPages({ ...subject, basis }), plan, cost });
   const otherEtcd = otherEtcdOf(asked, facts);
   const warnings = [customFieldText(plan, basis), failure];
@@ -128,7 +124,7 @@ export function summarize(subject: Subject): Summary {
       answer: loggedRangeText(asked),
       costs,
       cost,
-      basis: basisText(text, costs, false),
+      basis: basisText(text, costs),
     };
   }
 
@@ -142,8 +138,8 @@ export function summarize(subject: Subject): Summary {
     !mayMissLargeObjects(plan.list.resource, known) &&
     isSmallList(cost) &&
     isSmallList(estimateCost({ ...asked, toEnd: true }, facts, known));
-  const ways = findWays(plan, basis).filter((way) => savesSomething(sampled, way));
-  const informer = explainInformer(plan, trusted, ways);
+  const ways = findWays(plan, basis).filter((way) => savesSomething(cost, way));
+  const informer = explainInformer(plan, known, ways);
 
   // Another format is not worth a change to a client that gets so little.
   const cheaper = (informer?.cheaper ?? ways).filter(({ format }) => !isSmall || format === 'json');
@@ -153,6 +149,8 @@ export function summarize(subject: Subject): Summary {
   // That text names a watch already.
   const advised = needsAdvice && !noSaving ? withWatch(cheaper, plan, cost) : cheaper;
   const lines = informer ? [...costs, informer.line] : costs;
+  const hasSizes = sent === undefined && showsJsonEstimate(plan, cost);
+  const isGuess = sent === undefined && isSizeDoubtful(plan.list.resource, known);
   return {
     ...plain,
     answer: isSmall ? `${answer} ${SMALL_LIST}` : answer,
@@ -164,12 +162,7 @@ export function summarize(subject: Subject): Summary {
     costs: lines,
     cost,
     ...(informer && { informer: informer.heap }),
-    basis: [
-      basisText(text, lines, sent === undefined && showsJsonEstimate(plan, cost)),
-      trusted !== known && sent === undefined && sampledSizeText(known),
-    ]
-      .filter(Boolean)
-      .join(' '),
+    basis: basisText(text, lines, { hasSizes, isGuess }),
     toTheEnd: toTheEnd(plan, cost, known, basis.pace),
     missing: missingInput(informer && cost.kind === 'watch' ? informer.start : cost, known),
     cheaper: asked.isOwn ? [] : advised,
@@ -246,23 +239,29 @@ function withSent(cost: RequestCost, { sent }: EstimateBasis): RequestCost {
   return { ...cost, sent: { ...cost.sent, ...measured } };
 }
 
-function basisText(text: string, costs: readonly CostLine[], hasSizes: boolean): string {
+interface SizeBasis {
+  /** The costs have an estimate of the bytes as JSON. */
+  readonly hasSizes?: boolean;
+  /** The sample may have missed large objects. */
+  readonly isGuess?: boolean;
+}
+
+function basisText(
+  text: string,
+  costs: readonly CostLine[],
+  { hasSizes, isGuess }: SizeBasis = {},
+): string {
   if (text === '') return '';
 
   return [
     `Based on ${text}.`,
+    isGuess && 'Other objects may be far larger.',
     costs.some((line) => line.text.includes(ESTIMATE_MARK)) &&
       `${ESTIMATE_MARK} marks an estimate.`,
     hasSizes && "Bytes are of whole, uncompressed objects; kubectl's default table is smaller.",
   ]
     .filter(Boolean)
     .join(' ');
-}
-
-function sampledSizeText({ matchSizes, jsonBytes }: KnownObjects): string {
-  const size = typeof matchSizes === 'object' ? matchSizes.jsonBytes : jsonBytes;
-  if (size === undefined) return '';
-  return `The sampled objects have about ${roughBytes(size.likely)} each, but others may be far larger.`;
 }
 
 function missingInput(cost: RequestCost, known: KnownObjects): MissingInput | undefined {

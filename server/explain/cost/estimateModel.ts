@@ -47,8 +47,6 @@ export interface ResourceFacts {
   readonly matchSizes?: SampledSizes | 'unknown';
   /** The size as JSON of the only Secret that was read. No estimate rests on it. */
   readonly oneSecretBytes?: number;
-  /** The sample only checks that a list is not too large. For that, a doubtful size beats none. */
-  readonly isSizeCheck?: true;
   /** The cluster's namespaces and nodes, which give the size of an average one. */
   readonly namespaces?: number | undefined;
   readonly nodes?: number | undefined;

@@ -57,11 +57,9 @@ export function mayMissLargeObjects(resource: ListedResource, known: KnownObject
   return isSampled && variesWidely(resource);
 }
 
-/** Drops the sizes of a sample that may have missed large objects, unless a stored mean checks them. */
-export function withoutDoubtfulSizes(resource: ListedResource, known: KnownObjects): KnownObjects {
-  const isChecked = known.bytesPerKey !== undefined;
-  if (isChecked || known.isSizeCheck || !mayMissLargeObjects(resource, known)) return known;
-  return { ...known, jsonBytes: undefined, metadataBytes: undefined, matchSizes: 'unknown' };
+/** Whether the sizes rest on a sample that may have missed large objects, and no stored mean checks them. */
+export function isSizeDoubtful(resource: ListedResource, known: KnownObjects): boolean {
+  return known.bytesPerKey === undefined && mayMissLargeObjects(resource, known);
 }
 
 type MeanSizes = Pick<Sizes, 'plain' | 'json'>;

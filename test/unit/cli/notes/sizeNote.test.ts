@@ -64,15 +64,19 @@ it.each([
   expect(note?.replace(/^1 of 6 objects holds .*MB\)/, '')).toBe(end);
 });
 
-it('is what explain points to if its sample may have missed large objects', async () => {
+it('is what explain points to if its sample gives no size', async () => {
   const objects = times(40, 1).map((body, i) => ({
     apiVersion: 'v1',
-    kind: 'ConfigMap',
+    kind: 'Secret',
     metadata: { name: `run-${i}`, namespace: 'shop' },
     ...body,
   }));
   const { kubeconfig } = await startFakeCluster(objects);
-  const { stdout } = await runCommand(['explain', 'list cm -n shop', `--kubeconfig=${kubeconfig}`]);
+  const { stdout } = await runCommand([
+    'explain',
+    'list secrets -n shop',
+    `--kubeconfig=${kubeconfig}`,
+  ]);
   expect(stdout.replaceAll('\n', ' ')).toContain(
     'unknown: to measure it, list them with "etcd-list get -o table".',
   );

@@ -11,8 +11,6 @@ import { explain } from '#explain/answer/explain';
 import { measureSource } from '#explain/answer/measureSource';
 import { servedBasis } from '#explain/answer/servedRun';
 import { summarize, type Summary } from '#explain/answer/summary';
-import { estimateCost } from '#explain/cost/estimateCost';
-import type { RequestCost } from '#explain/cost/model';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOfQuery } from '#explain/ways/explainRequest';
@@ -30,8 +28,7 @@ function summaryOf(query: string, stored: StoredKeys | undefined, facts = server
 
 const advisesLargerPages = ({ cheaper }: Summary): boolean =>
   cheaper.some(({ name }) => name === 'largerPages');
-const sentMegabytes = ({ sampled }: { sampled: RequestCost }): number =>
-  sampled.sent.json!.likely / 1e6;
+const sentMegabytes = ({ cost }: Summary): number => cost!.sent.json!.likely / 1e6;
 
 describe('a sample', () => {
   const group = (letter: string, length: number, bytes: number) =>
@@ -73,11 +70,7 @@ describe('a sample', () => {
     const source = new ApiServerSource({ get, close: () => undefined }, systemClock, budget);
     const options = { signal: new AbortController().signal, notice: () => undefined, isSizeCheck };
     const list = await measureSource(parse(query), source, facts, options);
-
-    // The cost by the sample's sizes, whether or not the summary trusts them.
-    const { known } = findBasis(parse(query), facts, list?.stored);
-    const sampled = estimateCost(parse(query), facts, known);
-    return { ...summaryOf(query, list?.stored, facts), sampled, wholeReads };
+    return { ...summaryOf(query, list?.stored, facts), wholeReads };
   }
 
   it.each(['-n shop', '-A'])('sizes large matches in three more lists, with %s', async (scope) => {
@@ -99,7 +92,7 @@ describe('a sample', () => {
     expect(sentMegabytes(await measure(url))).toBeCloseTo(0);
     const whole = await measure(`${url}&resourceVersion=0`);
     expect(sentMegabytes(whole)).toBeGreaterThan(1.5);
-    expect(whole.informer).toEqual({ form: 'typed' });
+    expect(whole.informer?.bytes?.likely).toBeGreaterThan(1e6);
   });
 
   it.each([
@@ -134,36 +127,37 @@ describe('a sample', () => {
   });
 
   it.each(['', '-l c'])('does not call ConfigMaps small if some are unread: %j', async (flag) => {
-    const { answer, sampled } = await measure(`list configmaps -n shop ${flag}`);
-    expect(sampled.sent.json?.high).toBeLessThan(100_000);
+    const { answer, cost } = await measure(`list configmaps -n shop ${flag}`);
+    expect(cost?.sent.json?.high).toBeLessThan(100_000);
     expect(answer).not.toContain('is small');
   });
 
-  it('shows no size for ConfigMaps if some are unread, but still advises by it', async () => {
-    const { cost, costs, basis, missing, cheaper } = await measure('list configmaps -n shop', {
-      others: 3000,
-    });
-    expect(cost?.sent).toEqual({ objects: { likely: 46, low: 46, high: 46 } });
-    expect(costs.find(({ payer }) => payer === 'Client')?.text).toContain('size unknown');
-    expect(basis).toMatch(/objects have about 3(\.\d)? kB each, but others may be far larger/);
-    expect(missing).toBe('objectSize');
-    expect(cheaper.find(({ name }) => name === 'metadataOnly')?.saves).toMatch(/^about \d+.* kB/);
+  const FAR_LARGER = 'Other objects may be far larger.';
+
+  it.each([
+    ['configmaps -n shop', 46, 0.14],
+    ['configmaps -n shop -l b', 20, 2],
+  ])('gives the size of %s with a warning if some are unread', async (list, rows, megabytes) => {
+    const summary = await measure(`list ${list}`, { others: 3000 });
+    expect(summary.cost?.sent.objects?.likely).toBe(rows);
+    expect(sentMegabytes(summary)).toBeCloseTo(megabytes);
+    expect(summary.basis).toContain(FAR_LARGER);
+    expect(summary.missing).toBeUndefined();
   });
 
   const stored = new Map([['configmaps', { keys: 46, bytes: 2_000_000 }]]);
   it.each([
     ['Pods', 'list pods -n shop', {}],
     ['matches that were all read', 'list configmaps -n shop -l a', {}],
-    ['a check of the size', 'list configmaps -n shop', { isSizeCheck: true }],
     [
       'a mean from the metrics',
       'list configmaps -n shop',
       { facts: gatherFacts([{ origin, version: 'v1.34.3', stored }]) },
     ],
-  ])('keeps the size for %s', async (_, query, options) => {
-    const { cost, sampled } = await measure(query, options);
-    expect(cost?.sent.json).toEqual(sampled.sent.json);
+  ])('gives the size without a warning for %s', async (_, query, options) => {
+    const { cost, basis } = await measure(query, options);
     expect(cost?.sent.json?.likely).toBeGreaterThan(0);
+    expect(basis).not.toContain(FAR_LARGER);
   });
 
   it.each([
@@ -216,6 +210,16 @@ describe("the resource's mean size", () => {
     const stored = { ...counted, jsonBytes: { likely: 500, low: 500, high } };
     const { answer } = summaryOf('list carts.example.com -A', stored);
     expect(answer.includes('is small')).toBe(isSmall);
+  });
+
+  it('needs no warning of larger objects once a run has received them', () => {
+    const jsonBytes = { likely: 500, low: 500, high: 600 };
+    const asked = parse('list configmaps -A');
+    const subject = { explanation: explain(asked, server), facts: server, asked };
+    const basis = findBasis(asked, server, { ...counted, jsonBytes });
+    const sent = { objects: 40, bytes: 16_000 };
+    expect(summarize({ ...subject, basis }).basis).toContain('far larger');
+    expect(summarize({ ...subject, basis: { ...basis, sent } }).basis).not.toContain('far larger');
   });
 
   it('gives way to the size that a run received', () => {
