@@ -8,7 +8,7 @@ import { selectionText } from '#protocol/wording/queryText';
 import { workedOutPlan } from '#protocol/costs/etcdCost';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed } from '#protocol/costs/served';
-import { yourSentence } from '#protocol/wording/planSentences';
+import { yourServerText } from '#protocol/wording/planLines';
 
 export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'failed' {
   if (failure === undefined) return 'done';
@@ -83,11 +83,11 @@ export function runTexts(
 }
 
 /** What the run costs the user's API server. Empty if that is unknown. */
-function yourServerText({ total, etcdCost }: HistoryEntry): string {
+function serverCostText({ total, etcdCost }: HistoryEntry): string {
   const measured = measuredPlan({ total, state: 'done' });
   const plan = workedOutPlan(etcdCost, measured) ?? measured;
   const { yours } = plan;
-  return yours && yours.lane.is !== 'unknown' ? yourSentence(plan, yours) : '';
+  return yours && yours.lane.is !== 'unknown' ? yourServerText(plan) : '';
 }
 
 /** Describes a past run's query, source and result. Screen readers read it in place of the row. */
@@ -104,7 +104,7 @@ export function runTooltip(entry: HistoryEntry): string {
     `${plainText(connection)} · ${timeOfDay(at)}`,
     entry.sentBy === undefined ? '' : `Sent by ${entry.sentBy}`,
     result[runEnding(entry)],
-    yourServerText(entry),
+    serverCostText(entry),
     isServed(total) ? '' : notCountedText(total),
   ]
     .filter((line) => line !== '')

@@ -12,6 +12,7 @@ import {
   type YourServer,
 } from '#protocol/costs/costPlan';
 import { joinEtcdPages } from '#protocol/costs/etcdCost';
+import { laneOn } from '#protocol/costs/rankedFigure';
 import type { ServedTotal, WorkedOut } from '#protocol/costs/served';
 import { pagesGrow } from '#protocol/costs/doublingPages';
 import type { Checkpoint } from '#explain/cost/estimatePlacement';
@@ -123,13 +124,26 @@ export function lanesOfServedRun(
     return { yours: serverWithout(facts, { is: 'unknown', why: 'otherStorage' }) };
   }
 
-  const yours = yourServer(asked, facts, seen);
+  const predicted = yourServer(asked, facts, seen);
+  const yours = {
+    ...predicted,
+    ...(assumesSnapshot(predicted, total) && { assumesSnapshot: true }),
+  };
   const pages = joinEtcdPages(lists.map(({ workedOut }) => workedOut))?.pages ?? [];
   if (!pagesGrow(pages) || servedByOf(yours.lane) === 'etcd') return { yours };
 
   const keys = sum(pages.map((page) => page.keys));
   const work = { servedBy: 'etcd', keys, requests: pages.length } as const;
   return { yours, uncached: { is: 'exact', work } };
+}
+
+/**
+ * Whether only the defaults say that the cache served the later pages. A context hides how often etcd
+ * is compacted, and the cache of a busy resource drops a revision after 75 s.
+ */
+function assumesSnapshot({ lane }: YourServer, { requests, counts }: ServedTotal): boolean {
+  const isCounted = servedByCounters(counts) !== undefined;
+  return requests > 1 && !isCounted && servedByOf(laneOn(lane)) === 'cache';
 }
 
 function seenThroughServer(asked: ExplainRequest, { total, lists }: ServedRun): Seen {

@@ -122,6 +122,8 @@ const YourServer = record({
   ignoresLimit: optional(flag),
   /** With `ignoresLimit`, if our run stopped at the limit: the rows that this server would return. */
   rows: optional(Amount),
+  /** On a context: the lane has the cache serve the later pages, but no counter shows that it did. */
+  assumesSnapshot: optional(flag),
   /** The lane is for a custom resource, but an aggregated API may serve this one. */
   mayBeAggregated: optional(flag),
   /** On a context: why the keys were not counted. The lane then lacks the figures that need them. */

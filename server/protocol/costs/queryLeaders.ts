@@ -159,7 +159,9 @@ function leaderText(
 
 /** Only the server knows which revisions its watch cache still has, so the ranking states that condition. */
 function revisionLines(queries: readonly QueryCostRow[]): string[] {
-  const open = queries.filter((query) => newestLane(query)?.is === 'eitherOr');
+  const open = queries.filter(
+    (query) => newestLane(query)?.is === 'eitherOr' || query.plan?.yours?.assumesSnapshot,
+  );
   if (open.length === 0) return [];
   return [`etcd serves pages whose revision the cache lacks: ${linesText(open)}`];
 }

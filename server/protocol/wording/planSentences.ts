@@ -159,6 +159,8 @@ export const nearestVersionText = (actual: string, nearest: string): string =>
 
 export const NOT_IF_AGGREGATED = 'That holds for a custom resource, not for an aggregated API.';
 
+const IF_DROPPED = 'Later pages come from etcd if the cache no longer has their revision.';
+
 export interface PlanNote {
   readonly text: string;
   /** The server's counters would settle it, so a front end may offer to read them. */
@@ -170,11 +172,18 @@ export interface PlanNote {
 /** The one condition or reason that the labels have no room for. */
 export function planNote(plan: CostPlan): PlanNote | undefined {
   const note = laneNote(plan);
-  if (!plan.yours?.mayBeAggregated) return note;
+  const caveats: string[] = [];
+  if (plan.yours?.assumesSnapshot) caveats.push(IF_DROPPED);
+  if (plan.yours?.mayBeAggregated) caveats.push(NOT_IF_AGGREGATED);
+  if (caveats.length === 0) return note;
 
-  // No other note may hide this one, since the whole lane rests on it.
-  const withCaveat = (text = ''): string => `${text} ${NOT_IF_AGGREGATED}`.trim();
-  return { ...note, text: withCaveat(note?.text), unsaid: withCaveat(note?.unsaid ?? note?.text) };
+  // No other note may hide these, since the whole lane rests on them.
+  const withCaveats = (text = ''): string => [text, ...caveats].join(' ').trim();
+  return {
+    ...note,
+    text: withCaveats(note?.text),
+    unsaid: withCaveats(note?.unsaid ?? note?.text),
+  };
 }
 
 function laneNote(plan: CostPlan): PlanNote | undefined {

@@ -125,6 +125,14 @@ it('shows rows and bytes, not keys, in Recent', () => {
   );
 });
 
+it('states the condition for later pages in Recent', () => {
+  const plan = servedPlan(exactLane({ keys: 0, scanned: 240 }));
+  const assumed = { ...plan, yours: { ...plan.yours!, assumesSnapshot: true } };
+  expect(runTooltip({ ...entry, etcdCost: { ...etcdCost, plan: assumed } })).toMatch(
+    /watch cache\. Later pages come from etcd if the cache no longer has their revision\.$/,
+  );
+});
+
 it('records the source and the pages of all lists of a run', async () => {
   const recorded: HistoryEntry[] = [];
   let listId = 'a';

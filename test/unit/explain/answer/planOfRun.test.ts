@@ -13,6 +13,7 @@ import type { ServedTotal, ServerCounts, WorkedOut } from '#protocol/costs/serve
 import { fits } from '#protocol/messages/schema';
 import { laneLabels } from '#protocol/wording/planLabels';
 import { planTexts } from '#protocol/wording/planLines';
+import { planNote } from '#protocol/wording/planSentences';
 import { servedTotal } from '#test/costPlans';
 
 const PODS = { one: 'Pod', many: 'Pods' };
@@ -213,6 +214,31 @@ describe('later pages on a context', () => {
   ])('come from the cache only by a recent row: one written %s', (_, minute, servedBy) => {
     const plan = walk(V134, { repliedAt, writtenAt: minute * MINUTE });
     expect(servedByOf(plan.yours?.lane)).toBe(servedBy);
+  });
+
+  const IF_DROPPED = 'Later pages come from etcd if the cache no longer has their revision.';
+  const RECENT = { repliedAt, writtenAt: repliedAt - MINUTE };
+
+  it.each([
+    ['a recent row', V134, RECENT],
+    ['a recent row, whose keys were not counted', V134, { ...RECENT, why: 'timeout' }],
+    ['a recent row on an unknown version', {}, RECENT],
+    ['Kubernetes 1.38', { version: 'v1.38.0' }, {}],
+  ])('state their condition if the cache is assumed for %s', (_, server, times) => {
+    const plan = walk(server, times);
+    expect(planNote(plan)?.text).toContain(IF_DROPPED);
+    expect(planTexts(plan).at(-1)).toContain(IF_DROPPED);
+  });
+
+  it('need no further condition with both figures, on 1.33, with counters, or for one page', () => {
+    const counts = { watchCache: { evaluated: 500 }, otherLists: 1 };
+    const plans = [
+      walk(V134),
+      walk({ version: 'v1.33.4' }, RECENT),
+      onContext(V134, { total: { requests: 10, counts } }),
+      onContext(V134),
+    ];
+    expect(plans.flatMap(planTexts).join(' ')).not.toContain(IF_DROPPED);
   });
 
   it("are not proved by a row without the reply's time, or on an old etcd", () => {
