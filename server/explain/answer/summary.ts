@@ -114,9 +114,9 @@ export function summarize(subject: Subject): Summary {
   const otherEtcd = otherEtcdOf(asked, facts);
   const warnings = [customFieldText(plan, basis), failure];
   const otherEtcdNote = otherEtcd && otherEtcdText(otherEtcd);
-  const answer = [olderServerText(plan), ...warnings, served, otherEtcdNote]
-    .filter(Boolean)
-    .join(' ');
+  const lead = olderServerText(plan);
+  const answer = [lead, ...warnings, served, otherEtcdNote].filter(Boolean).join(' ');
+  const unsaid = lead === '' ? notes : notes.filter((note) => note !== facts.nearestNote);
   const costs = costLines(plan, cost, sent?.bytes);
   if (isLoggedRange(asked)) {
     return {
@@ -129,7 +129,17 @@ export function summarize(subject: Subject): Summary {
   }
 
   // Figures and advice would be for a request that nobody sent.
-  if (isOpen) return { ...plain, answer, costs, cost: undefined, ...summarizeTrace(asked, facts) };
+  if (isOpen) {
+    const trace = summarizeTrace(asked, facts);
+    return {
+      ...plain,
+      answer,
+      notes: trace.answer ? notes : unsaid,
+      costs,
+      cost: undefined,
+      ...trace,
+    };
+  }
 
   // One small page says nothing about the pages before or after it.
   const isSmall =
@@ -157,7 +167,7 @@ export function summarize(subject: Subject): Summary {
     plan: planOfRequest(plan, cost, known),
     remarks: [...warnings, otherEtcdNote ?? '', isSmall ? SMALL_LIST : ''].filter(Boolean),
     otherVersions: otherVersionsText(asked, facts, known),
-    notes: [...notes, ...cacheFillNotes(plan, known)],
+    notes: [...unsaid, ...cacheFillNotes(plan, known)],
     work: servedWorkText(plan, cost),
     costs: lines,
     cost,

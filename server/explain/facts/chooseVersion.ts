@@ -13,6 +13,8 @@ export interface ChosenVersion {
   readonly version: KubernetesVersion;
   readonly patch: number | undefined;
   readonly actualVersion?: string | undefined;
+  /** With `actualVersion`: the one of `notes` that names both versions. */
+  readonly nearestNote?: string | undefined;
   readonly origin: FactOrigin;
   readonly notes: readonly string[];
 }
@@ -50,13 +52,14 @@ export function chooseVersion(evidence: readonly Evidence[]): ChosenVersion {
   const own = minorIn(best.emulatedVersion) ?? minorOf(best);
   const actualVersion = own === version ? undefined : own;
   const notes = differenceNotes(best, version, own === version);
+  const nearestNote = actualVersion && notes[0];
   if (other) {
     // The note repeats a version that the user gave, even if it is not a supported one.
     const shown = isGiven(best.origin) ? (own ?? version) : version;
     notes.push(conflictNote(other, best.origin, shown));
   }
 
-  return { version, patch, actualVersion, origin: best.origin, notes };
+  return { version, patch, actualVersion, nearestNote, origin: best.origin, notes };
 }
 
 const minorIn = (text = ''): string | undefined => /^v?(1\.\d+)/.exec(text.trim())?.[1];

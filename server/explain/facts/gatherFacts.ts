@@ -18,7 +18,7 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
   const evidence = inputs.toSorted((a, b) => rank(a) - rank(b));
   const having = (...names: readonly (keyof Evidence)[]): Evidence =>
     evidence.find((each) => names.some((name) => each[name] !== undefined)) ?? { origin: ASSUMED };
-  const { version, patch, actualVersion, origin, notes } = chooseVersion(evidence);
+  const { version, patch, actualVersion, nearestNote, origin, notes } = chooseVersion(evidence);
   const gates = chooseGates(evidence, version);
   const { watchCache, watchCacheSizes, origin: ofCache } = having('watchCache', 'watchCacheSizes');
   const { etcdVersion, origin: ofEtcd } = having('etcdVersion');
@@ -41,7 +41,7 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
   return {
     version,
     patch,
-    ...(actualVersion !== undefined && { actualVersion }),
+    ...(actualVersion !== undefined && { actualVersion, nearestNote }),
     ...(newerServer !== undefined && { newerServer }),
     ...versionHints(evidence, origin),
     ...(evidence.some((each) => each.isUnread) && { isUnread: true }),

@@ -17,6 +17,8 @@ export interface ServerFacts {
   readonly patch?: number | undefined;
   /** The server's own version, such as `1.29`, if `version` is only the nearest that we know. */
   readonly actualVersion?: string;
+  /** With `actualVersion`: the one of `notes` that names both versions. */
+  readonly nearestNote?: string | undefined;
   /** The newest version among the cluster's API servers, if they differ. `version` is the oldest. */
   readonly newestVersion?: string;
   /** If `version` is assumed: the oldest one that the cluster's Nodes allow. */

@@ -240,7 +240,7 @@ describe.each([
   ])('gives %s the rules of %s', async (version, nearest) => {
     const { code, text } = await run([...argv, `--kubernetes-version=${version}`], log);
     expect(code).toBe(0);
-    expect(text).toContain(`This explains ${nearest}, the nearest supported version`);
+    expect(text.match(/1\.\d+(?=, the nearest )/g)).toEqual([nearest]);
   });
 
   it('refuses a text that is no version', async () => {
