@@ -39,6 +39,7 @@ export function accountBars({ sample, progress }: Watching): Bars | undefined {
 
 export function resourceBars({ tables }: UsageReport): Bars {
   const all = tables[0]?.rows ?? [];
+  if (all.length === 0) return { title: 'No resources to show', rows: [] };
 
   // A resource of unknown size, usually Events, may be the largest.
   const unsized = all.find((row) => rowBytes(row) === 0);

@@ -83,6 +83,15 @@ it('shows Events below the largest resources, since the server does not tell the
   expect(rows?.slice(4)).toMatchObject([{ name: 'events', figure: { text: 'unknown' } }]);
 });
 
+it.each([
+  [[], 'No resources to show'],
+  [[resourceUsage('pods', 9000)], 'Largest resources'],
+])('announces the largest resources only if there are any (%#)', (resources, title) => {
+  const [part] = overviewReport({ name: 'a', etcdUsage: etcdUsage(resources) }).parts;
+  expect(part?.bars?.title).toBe(title);
+  expect(part?.bars?.rows).toHaveLength(resources.length);
+});
+
 it('anonymizes errors, failed checks, and fields that it does not know', () => {
   const stalled = [{ user: 'acme', verb: 'get', resource: 'pods.acme.io', count: 5, ageMs: 9000 }];
   const health: ServerHealth = {
