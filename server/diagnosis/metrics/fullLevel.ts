@@ -11,6 +11,8 @@ import type { DescribedFinding } from './model';
 export interface FullLevel {
   /** Empty if a query has dropped this label. */
   readonly name: string;
+  /** The FlowSchema of this level with the most rejections. Empty if a query has dropped this label. */
+  readonly mostRejected: string;
   /** The FlowSchema that took most of the level's execution time, if one did. */
   readonly busiest: { readonly schema: string; readonly share: number } | undefined;
 }
@@ -29,22 +31,31 @@ export function findFullLevel(servers: readonly ServerScrape[]): FullLevel | und
   const [name] = totalsOf(rejections.map(({ level, value }) => [level, value]))[0] ?? [];
   if (name === undefined) return undefined;
 
+  const rejected = rejections.filter(({ level }) => level === name);
+  const [mostRejected = ''] = totalsOf(rejected.map((each) => [each.schema, each.value]))[0] ?? [];
+
   // Without the label, the seconds are those of all levels.
   const own = flowsOf(servers, 'flowSeconds').filter(({ level }) => level === name && name !== '');
   const [schema = '', seconds = 0] =
     totalsOf(own.map((each) => [each.schema, each.value]))[0] ?? [];
   const share = seconds / sum(own.map(({ value }) => value));
-  return { name, busiest: schema !== '' && isMost(share) ? { schema, share } : undefined };
+  const busiest = schema !== '' && isMost(share) ? { schema, share } : undefined;
+  return { name, mostRejected, busiest };
 }
 
 export function adviseFullLevel({
   name,
+  mostRejected,
   busiest,
 }: FullLevel): Pick<DescribedFinding, 'nextStep' | 'advice'> {
   const level = name === '' ? 'their priority level' : `priority level "${name}"`;
   if (busiest === undefined) {
     const nextStep = `Find who takes the seats of ${level}, with "etcd-list audit".`;
-    return { nextStep, advice: [`${nextStep} The clients that get 429 may be only its victims.`] };
+    const rejected =
+      mostRejected === ''
+        ? 'The clients that get 429 may be only its victims.'
+        : `Flow control rejected most in FlowSchema "${mostRejected}", but its clients may be only victims.`;
+    return { nextStep, advice: [`${nextStep} ${rejected}`] };
   }
 
   const schema = `FlowSchema "${busiest.schema}"`;

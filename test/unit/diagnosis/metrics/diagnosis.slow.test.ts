@@ -460,6 +460,28 @@ describe('the 429s of a priority level', () => {
     );
   });
 
+  it.each<[string, Record<string, number>, string]>([
+    ['no level', { 'flow_schema="a"': 20, 'flow_schema="b"': 180 }, 'FlowSchema "b", but'],
+    [
+      'two levels',
+      {
+        'flow_schema="a",priority_level="narrow"': 50,
+        'flow_schema="b",priority_level="narrow"': 70,
+        'flow_schema="c",priority_level="wide"': 80,
+      },
+      'FlowSchema "b", but',
+    ],
+    ['no FlowSchema', { 'priority_level="narrow"': 200 }, 'The clients that get 429'],
+  ])('name the most rejected in a scrape without times and with %s', (_, counts, expected) => {
+    const rejections = Object.entries(counts).map(
+      ([labels, count]) => `apiserver_flowcontrol_rejected_requests_total{${labels}} ${count}`,
+    );
+    const throttled = sent('GET', 'pods', 200, { code: 429 });
+    const [finding] = during([...background(), throttled, ...rejections]).verdict.findings;
+    expect(finding?.advice[0]).toContain(expected);
+    expect(finding?.nextStep).not.toContain('FlowSchema');
+  });
+
   it('do not include those of a proxied Pod', () => {
     expect(stepFor('pods/proxy', flow('hogs', 'narrow', 5, 50))).toContain("not flow control's");
   });
