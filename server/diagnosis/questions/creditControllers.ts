@@ -55,6 +55,12 @@ export const triggersControllers = ({ kind, resource }: Traffic): boolean =>
 const createsPods = ({ traffic: { resource, subresource, traits } }: RateChange): boolean =>
   resource === 'pods' && subresource === '' && traits?.verb === 'create';
 
+/** The controller that evicts Pods for a NoExecute taint calls as `node-controller`. */
+const evictsForTaint = ({ traffic: { resource, traits } }: RateChange): boolean =>
+  resource === 'pods' &&
+  traits?.verb === 'delete' &&
+  traits.program?.includes('node-controller') === true;
+
 /** Work of Kubernetes' own components in an episode, other than their heartbeats. */
 export interface ControllerWork extends RateChange {
   /** The writes that trigger this work; undefined if there are none. */
@@ -88,7 +94,13 @@ export class Controllers {
       this.writesAtStart(writer, episode) ||
       (firstWriter !== undefined && this.jumpsAfter(writer, changes, episode));
     const hasNewPods = changes.some(createsPods);
-    const isRuledOut = (writer: Traffic): boolean => hasNewPods && this.isMereEdit(writer, episode);
+    const hasEvictions = changes.some(evictsForTaint);
+    const isRuledOut = (writer: Traffic): boolean => {
+      // One taint on a Node replaces all of its Pods.
+      const mayBeTaint = hasEvictions && writer.resource === 'nodes';
+      return hasNewPods && !mayBeTaint && this.isMereEdit(writer, episode);
+    };
+
     const writers = loop
       ? []
       : this.clientWrites.filter((each) => mayTrigger(each) && !isRuledOut(each));

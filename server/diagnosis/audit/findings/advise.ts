@@ -192,8 +192,11 @@ function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefine
   const isPerson = program.category === 'tool' && !program.account.startsWith('system:');
   if (!isAllPods || !hasQuery || isPerson || copies < MANY_INSTANCES) return undefined;
 
-  // Each run of a CronJob has a new address too.
-  if ([...ranked.row.program.pods.keys()].some(isPodOfCronJob)) return undefined;
+  // Each run of a CronJob has a new address too. But a DaemonSet may share its account with one.
+  const pods = [...ranked.row.program.pods.keys()];
+  const otherPods = pods.filter((pod) => !isPodOfCronJob(pod));
+  const hasCronJob = otherPods.length < pods.length;
+  if (hasCronJob && otherPods.length < MANY_INSTANCES) return undefined;
 
   return advice(
     'If each node needs only its own Pods, select by the indexed field spec.nodeName.',

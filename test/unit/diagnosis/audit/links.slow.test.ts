@@ -178,6 +178,24 @@ describe("the controllers' work", () => {
       expect(episodes.some(({ cause }) => cause.startsWith('ann'))).toBe(isCredited);
     },
   );
+
+  it.each([
+    ['/api/v1/nodes/a', 'node-controller', `delete ${MILL}/pods/a`, true],
+    ['/api/v1/nodes/a', 'replicaset-controller', `delete ${MILL}/pods/a`, false],
+    ['/api/v1/nodes/a', 'node-controller', `update ${MILL}/pods/a/status`, false],
+    ['/api/v1/nodes/a', 'node-controller', 'delete /api/v1/nodes/b', false],
+    [`${MILL}/services/a`, 'node-controller', `delete ${MILL}/pods/a`, false],
+  ])(
+    'on new Pods after a patch of %s, while %s sends %s, counts for the writer: %s',
+    async (path, account, request, isCredited) => {
+      const patch = { program: 'ann', request: `patch ${path}`, from: 290, to: 291, every: 1 };
+      const user = `system:serviceaccount:kube-system:${account}`;
+      const other = { ...controller(request), more: { user } };
+      const { episodes } = await calmReportOn([patch, other, controller(NEW_PODS)]);
+      expect(episodes).not.toEqual([]);
+      expect(episodes.some(({ cause }) => cause.startsWith('ann'))).toBe(isCredited);
+    },
+  );
 });
 
 describe('a loop of writes', () => {
@@ -297,6 +315,28 @@ describe('workloads that share an account and a user agent', () => {
   ])('with Pods named %s run on each Node: %s', async (name, isOnEachNode) => {
     const pods = [2, 4, 5, 6, 7].map((n) =>
       inPod(name.replace('#', String(n)), `10.0.0.${n}`, { every: 5 }),
+    );
+    const [finding] = (await calmReportOn(pods)).findings;
+    expect(finding?.nextStep.includes('spec.nodeName')).toBe(isOnEachNode);
+  });
+
+  it('may run on each Node if the log names no Pods', async () => {
+    const copies = [1, 2, 3, 4, 5].map((n) => ({
+      ...innocent,
+      every: 5,
+      more: { ...innocent.more, pod: undefined, address: `10.0.0.${n}` },
+    }));
+    const [finding] = (await calmReportOn(copies)).findings;
+    expect(finding?.nextStep).toContain('spec.nodeName');
+  });
+
+  it.each([
+    [3, false],
+    [4, true],
+  ])('with %d Pods beside those of a CronJob run on each Node: %s', async (count, isOnEachNode) => {
+    const ofDaemonSet = ['b', 'c', 'd', 'f'].slice(0, count).map((end) => `tally-x2k8${end}`);
+    const pods = [...ofDaemonSet, 'check-29642940-x2k8q', 'check-29642941-x2k8q'].map((name, n) =>
+      inPod(name, `10.0.0.${n}`, { every: 5 }),
     );
     const [finding] = (await calmReportOn(pods)).findings;
     expect(finding?.nextStep.includes('spec.nodeName')).toBe(isOnEachNode);
