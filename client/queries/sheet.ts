@@ -87,7 +87,9 @@ export class Sheet {
     const collected = new Collected(this.headline(index), MAX_ROWS - shown);
     this.results.push(collected);
     try {
-      if (!file.queries[index]?.request) return this.refuse(index, collected);
+      const { request, stopReason } = file.queries[index] ?? {};
+      if (this.parts.isWholeFile && stopReason) return this.stop(index, collected, stopReason);
+      if (!request) return this.refuse(index, collected);
 
       const one = runnable({ file, index });
       const { continueOf } = one.request;
@@ -124,13 +126,18 @@ export class Sheet {
   /** Passes over a line that cannot run. It needs no mark, since its error has one. */
   private refuse(index: number, collected: Collected): StepOutcome {
     const { problem = NOT_CHECKED, changesTarget } = this.parts.file.queries[index] ?? {};
+    if (changesTarget) return this.stop(index, collected, problem);
+
     collected.end(problem);
     this.states.set(index, 'not run');
+    return this.ended();
+  }
 
-    // After a line such as `kubectx`, the later queries are meant for another cluster or namespace.
-    if (!changesTarget) return this.ended();
-
-    this.failure = { index, sentence: problem };
+  /** Ends the run: after a command such as `kubectx`, the queries are meant for another cluster or namespace. */
+  private stop(index: number, collected: Collected, sentence: string): StepOutcome {
+    collected.end(sentence);
+    this.states.set(index, 'not run');
+    this.failure = { index, sentence };
     return 'endsRun';
   }
 

@@ -57,7 +57,7 @@ export class QueryRun {
       if (outcome.kind === 'failed' && !plan.keepGoing) break;
 
       // After a line such as `kubectx`, the later queries are meant for another cluster.
-      if (query.changesTarget) break;
+      if (query.changesTarget || query.stopReason !== undefined) break;
     }
 
     const isComplete = this.exitCode === ExitCode.done || plan.keepGoing;
@@ -70,10 +70,10 @@ export class QueryRun {
     const { plan, text } = this.parts;
     const heading = queryHeading(query, text, plan);
     this.printHeading(heading);
-    const { request, problem = NOT_CHECKED } = query;
-    if (request === undefined) {
+    const { request, stopReason, problem = NOT_CHECKED } = query;
+    if (request === undefined || stopReason !== undefined) {
       await this.frame.begin(heading);
-      await this.fail(usageError(problem), this.parts.context);
+      await this.fail(usageError(stopReason ?? problem), this.parts.context);
       return { kind: 'failed' };
     }
 

@@ -36,7 +36,7 @@ export async function fileQueries(
 }
 
 function fileQueryOf(document: TextDocument, query: Query): FileQuery {
-  const { name = '', title = '', span, anchor, form, problem, changesTarget } = query;
+  const { name = '', title = '', span, anchor, form, problem, changesTarget, stopReason } = query;
   const request = query.request === undefined ? null : fileRequestOf(query.request);
   const heading =
     form === 'yaml' && request
@@ -52,6 +52,7 @@ function fileQueryOf(document: TextDocument, query: Query): FileQuery {
     ...(context?.client && { client: context.client }),
     ...(problem !== undefined && { problem }),
     ...(changesTarget && { changesTarget }),
+    ...(stopReason && { stopReason }),
   };
 }
 

@@ -42,6 +42,8 @@ export interface FileQuery {
   readonly problem?: string;
   /** The line switches to another cluster or namespace, so a run of the file stops at it. */
   readonly changesTarget?: true;
+  /** Why a run of the file stops before it. By itself, it can still run. */
+  readonly stopReason?: string;
 }
 
 /** Queries of an open document, in order. */

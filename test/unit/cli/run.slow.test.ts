@@ -357,6 +357,19 @@ describe('a pasted script with --keep-going', () => {
     },
   );
 
+  it.each([
+    { given: [], code: 2, rows: ['configmap/one'] },
+    { given: ['--keep-going'], code: 2, rows: ['configmap/one'] },
+    { given: ['below'], code: 2, rows: [] },
+    { given: ['own'], code: 0, rows: ['configmap/one'] },
+  ])('runs only the list before a switch, given $given', async ({ given, code, rows }) => {
+    const lines = ['# @name own', 'list configmaps | grep -q one && kubectx prod'];
+    const text = [...lines, '# @name below', 'list pods', 'list pods'].join('\n');
+    const result = await run(text, [...given, '-o', 'name']);
+    expect([result.code, names(result.printed)]).toEqual([code, rows]);
+    expect(result.said.match(/^error: Line 2 changes/gm) ?? []).toHaveLength(code === 0 ? 0 : 1);
+  });
+
   it('refuses a file in which nothing can run', async () => {
     const { code, said } = await run('set -eu\nkubectl get all', ['--keep-going']);
     expect(code).toBe(2);

@@ -14,7 +14,7 @@ import { QueryNames, type WrittenName } from './references';
 import { contains } from '#common/sourceText/span';
 import type { DocumentAnalysis } from '../documentAnalysis';
 
-export interface ParsedQuery extends Pick<Query, 'changesTarget' | 'listEnd'> {
+export interface ParsedQuery extends Pick<Query, 'changesTarget' | 'stopReason' | 'listEnd'> {
   readonly span: Span;
   readonly anchor: Span;
   readonly line: number;
@@ -89,7 +89,7 @@ class CheckedQueries {
     append(this.diagnostics, checked?.diagnostics ?? []);
     this.checked.push(checked);
     const name = this.names.nameOf(index);
-    const { span, anchor, line, title, changesTarget, listEnd } = unit;
+    const { span, anchor, line, title, changesTarget, stopReason, listEnd } = unit;
     const place = { span, anchor, line, ...(title && { title }), ...(listEnd && { listEnd }) };
     const sent = checked?.sent;
     const error = [...own, ...(checked?.diagnostics ?? [])].find(isError);
@@ -101,6 +101,7 @@ class CheckedQueries {
       ...(sent && { sent }),
       ...(error && { problem: maskSecrets(error.message) }),
       ...(changesTarget && { changesTarget }),
+      ...(stopReason && { stopReason }),
     });
     if (checked === undefined) return;
 

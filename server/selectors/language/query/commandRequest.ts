@@ -65,17 +65,19 @@ export function parseCommand(
   const { uses: all, operands, diagnostics } = parseFlags(own.words.slice(1), flags);
   const uses = new FlagUses(all, program);
   const pasted = pastedTextDiagnostics(text, own.words);
-  const hasStrayOperator = own.problems.some(({ kind }) => kind === 'operator');
+  const problems =
+    end === undefined ? own.problems : blockingProblems(own.problems, all, end.start);
+  const hasStrayOperator = problems.some(({ kind }) => kind === 'operator');
   const hasSecondCommand = end !== undefined && !takesOutput(text, end.start);
   return {
     shell,
-    problems: own.problems,
+    problems,
     splitsCleanly: !hasStrayOperator && !hasSecondCommand && pasted.length === 0,
     flags,
     uses,
     operands,
     diagnostics: [
-      ...own.problems.map((problem) => problemDiagnostic(text, problem, words)),
+      ...problems.map((problem) => problemDiagnostic(text, problem, words)),
       ...(end === undefined ? [] : [textAfterCommand(text, end, words, own.words)]),
       ...pasted,
       ...split,
@@ -111,15 +113,39 @@ function ownPart(
     ],
     problems: [
       ...shell.problems.filter(({ span }) => span.start < operator),
-      ...behind.flatMap(({ problems }) => problems).slice(0, 1),
+      ...behind.flatMap(({ problems }) => problems),
     ],
   };
 }
 
+/** Of the problems behind the operator, keeps only the first that may change the request. */
+function blockingProblems(
+  problems: readonly ShellProblem[],
+  uses: readonly FlagUse[],
+  operator: number,
+): ShellProblem[] {
+  // The request is the same whatever `-o "$FORMAT"` stands for.
+  const idleValues = uses.flatMap(({ flag, valueWord }) =>
+    flag.effect !== 'request' && valueWord ? valueWord.span : [],
+  );
+  const isHarmless = ({ kind, span }: ShellProblem): boolean =>
+    kind === 'expansion' && idleValues.some((value) => contains(value, span.start));
+
+  const before = problems.filter(({ span }) => span.start < operator);
+  const behind = problems.filter((each) => each.span.start >= operator && !isHarmless(each));
+  return [...before, ...behind.slice(0, 1)];
+}
+
+/** A runbook's `<output file>` or `[output file]`, or a name in a word processor's quotes. */
+const SPACED_NAME = /<[A-Za-z][\w -]{0,60}>|\[[A-Za-z][\w -]{0,60}\]|“[^“”\n]{0,200}”/g;
+
 /** Finds the words that still belong to the command, as `-A` in `2>/dev/null -A`, and splits each by itself. */
 function wordsBehindRedirection(text: string, shell: ShellCommand, at: number): ShellCommand[] {
   const start = shell.words[0]?.span.start;
-  const { commands } = parseScript(text.slice(0, shell.end), start);
+
+  // A shell would split such a file name, and its rest would be taken for an object's name.
+  const rest = text.slice(at, shell.end).replace(SPACED_NAME, (name) => '_'.repeat(name.length));
+  const { commands } = parseScript(text.slice(0, at) + rest, start);
   const whole = commands.find(([first]) => first?.span.start === start) ?? [];
   return whole
     .filter(({ span }) => span.start > at)

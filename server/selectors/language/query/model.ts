@@ -100,6 +100,8 @@ export interface Query {
   readonly problem?: string;
   /** The line is a command such as `kubectx`, after which the queries would read something else. */
   readonly changesTarget?: true;
+  /** Why a run of the file stops before it: the line of an earlier query ends with such a command. */
+  readonly stopReason?: string;
 }
 
 /** Kinds of words, for colours. */

@@ -43,9 +43,11 @@ interface Command extends Unparsed, Pick<ParsedQuery, 'changesTarget' | 'listEnd
   readonly end: number;
   /** It lists nothing and changes no target, as `set -eu` or a sentence. */
   readonly isOtherLine?: boolean;
+  /** Its list runs, and then its line changes the cluster or namespace. */
+  readonly endsWithSwitch?: boolean;
 }
 
-interface PlacedCommand extends Command {
+interface PlacedCommand extends Omit<Command, 'endsWithSwitch'>, Pick<ParsedQuery, 'stopReason'> {
   readonly start: number;
   /** From 0. */
   readonly line: number;
@@ -116,6 +118,9 @@ const START_LENGTH = 200;
 const CHANGES_TARGET =
   'This line changes the cluster or namespace, so a run stops here. Remove it, and connect to the cluster that the queries below are for.';
 
+const switchedAbove = (line: number): string =>
+  `Line ${line + 1} changes the cluster or namespace, so a run stops before this query. Remove the switch, and connect to the cluster that this query is for.`;
+
 const IN_QUOTED_TEXT =
   'This command is in a quoted text of ssh or echo, so it does not run. To run it on your connection, move it out of the quotes.';
 
@@ -129,6 +134,8 @@ class CommandReader {
   private quotedTo = 0;
   /** The block's `curl` or log was no request, so it takes no lines but its own. */
   private isScript = false;
+  /** Set once a query's line has ended with a switch. */
+  private stopReason: string | undefined;
   private readonly hereDocuments: HereDocuments;
 
   constructor(
@@ -167,7 +174,11 @@ class CommandReader {
 
       this.count++;
       this.readTo = command.end;
-      commands.push({ ...command, start, line: number, top: comments ?? line.start });
+      const { endsWithSwitch, ...read } = command;
+      const { stopReason } = this;
+      const top = comments ?? line.start;
+      commands.push({ ...read, start, line: number, top, ...(stopReason && { stopReason }) });
+      if (endsWithSwitch) this.stopReason ??= switchedAbove(number);
 
       // Like a comment, another line does not part a name from its query.
       if (!command.isOtherLine) comments = undefined;
@@ -217,9 +228,9 @@ class CommandReader {
     const scriptEnd = this.hereDocuments.endOf({ start, end: ownEnd }, blockEnd);
     const end = Math.max(scriptEnd, command.end);
     if (changesTarget(text.slice(start, Math.min(scriptEnd, limit)))) {
-      // A switch behind the pipe of the file's last query affects no other.
+      // A list runs before the switch behind its pipe.
       const isValid = read !== undefined && part === undefined && !hasErrors(read);
-      if (isValid && end >= text.trimEnd().length) return command;
+      if (isValid) return { ...command, end, endsWithSwitch: true };
 
       const error = diagnostic('query', CHANGES_TARGET, line);
       return { ...unparsed(command.anchor, error), end, changesTarget: true };

@@ -74,7 +74,9 @@ function isKubectl({ text, span, isCertain }: ShellWord): boolean {
 
 /** The word that runs kubectl; -1 if it is absent or only mentioned. */
 export function kubectlIndex(words: readonly ShellWord[]): number {
-  const at = words.findIndex(isKubectl);
+  // In `docker run $REGISTRY/kubectl kubectl get`, the word with a variable is no program.
+  const certain = words.findIndex((word) => word.isCertain && isKubectl(word));
+  const at = certain < 0 ? words.findIndex(isKubectl) : certain;
   return at < 0 || isMentionOnly(words.slice(0, at)) ? -1 : at;
 }
 

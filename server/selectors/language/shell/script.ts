@@ -225,8 +225,8 @@ class ShellReader {
   }
 
   private skipBraces(): void {
-    // They nest, as in `${A:-"${B}/x"}`.
-    const brace = /\\[^]|\$\{|\}/g;
+    // They nest, as in `${A:-"${B}/x"}`, but not in `${A%'${'*}`.
+    const brace = /\\[^]|'[^'}\n]*'|\$\{|\}/g;
     brace.lastIndex = this.at;
     let depth = 0;
     for (let found = brace.exec(this.text); found !== null; found = brace.exec(this.text)) {
@@ -262,7 +262,7 @@ class ShellReader {
     const isArithmetic = frame.parentheses.at(-1) === 'arithmetic';
 
     // The number in `2>` is no word of the command.
-    const isNumbered = text[at] !== '&' && /^\s\d$/.test(text.slice(Math.max(0, at - 2), at));
+    const isNumbered = text[at] !== '&' && /\s\d{1,3}$/.test(text.slice(Math.max(0, at - 4), at));
     if (isNumbered) frame.word = undefined;
     this.end(0);
 

@@ -442,6 +442,21 @@ describe('all queries of a file', () => {
     expect(text.includes('The run ended at line 5:\n  Not this.\n')).toBe(count === 1);
   });
 
+  it('stop below a list whose line ends with a switch, but run that query by itself', async () => {
+    const { runner, server, pages } = setup();
+    const written = fileOf(request(), request(), request());
+    const queries = written.queries.map((each, index) =>
+      index === 0 ? each : { ...each, stopReason: 'Not here.' },
+    );
+    const file = { ...written, queries };
+    await runner.all(file);
+    expect(server.lists).toHaveLength(1);
+    expect(pages[0]?.at(-1)).toContain('The run ended at line 5:\n  Not here.\n');
+
+    await runner.beside({ file, index: 1 });
+    expect(server.lists).toHaveLength(2);
+  });
+
   it('name the queries that did not run, in the results and in a notification', async () => {
     const failure = { code: 'timeout', sentence: 'No.' } as const;
     const { runner, tell, pages } = setup(() => done({ failure }));

@@ -65,6 +65,13 @@ it('tells the extension why a line cannot run, and whether a run stops there', a
   expect(found?.queries[0]?.problem).toContain('changes the cluster or namespace');
 });
 
+it('tells the extension that a run stops below a list with a switch', async () => {
+  const text = 'kubectl get ns | fzf | xargs kubens\nlist pods';
+  const found = await fileQueries(inProcessWorker().worker, document(text));
+  expect(found?.queries[0]).not.toHaveProperty('stopReason');
+  expect(found?.queries[1]?.stopReason).toMatch(/^Line 1 changes the cluster/);
+});
+
 it('shows lenses only for valid queries in query files', async () => {
   expect((await titlesByLine('kind: Pod\n', 'a.yaml')).size).toBe(0);
   const yaml = 'resource: pods\nlimit: 5\n---\nresource: nodes\n';

@@ -77,12 +77,41 @@ describe('pipes, redirections and variables around a query', () => {
   });
 });
 
-it('runs the last query of a file, although a switch follows its pipe', () => {
-  const line = 'kubectl get ns | fzf | xargs kubens\n';
-  const isRun = (text: string): boolean[] =>
-    open(text)
-      .queries()
-      .map(({ request }) => request !== undefined);
-  expect(isRun(line)).toEqual([true]);
-  expect(isRun(`${line}kubectl get pods`)[0]).toBe(false);
+describe('a word behind a redirection', () => {
+  it.each([
+    '2>/dev/null -o "$FORMAT" -A',
+    '2>/dev/null --request-timeout=$T -A',
+    '> <output file> -A',
+    '> [output file] -A',
+    '> “my pods” -A',
+    '>out 200>lock -A',
+  ])('changes nothing in %j', (rest) =>
+    expect(request(`kubectl get pods ${rest}`)).toEqual(request('kubectl get pods -A')),
+  );
+
+  it.each([
+    '2>/dev/null -o $FORMAT -n $NS',
+    '2>/dev/null -o json $FLAGS',
+    '2>/dev/null -o "json',
+    '2>/dev/null -n <your namespace>',
+  ])('is an error in %j', (rest) => expect(request(`kubectl get pods ${rest}`)).toBeUndefined());
+});
+
+describe('a switch behind the pipe of a list', () => {
+  it.each([
+    'kubectl get ns | fzf | xargs kubens',
+    'kubectl get ns >/dev/null && kubens shop',
+    'list namespaces | grep -q shop && kubectx shop',
+    'kubectl get ns | bash <<EOF\nkubens shop\nEOF',
+  ])('stops a run only below %j', (line) => {
+    const text = `list pods\n${line}\n# Then:\nlist nodes\n###\nlist secrets`;
+    const queries = open(text).queries();
+    const stop = expect.stringMatching(/^Line 2 changes the cluster or namespace/) as string;
+    expect(queries.map(({ request, stopReason }) => [request?.resource, stopReason])).toEqual([
+      ['pods', undefined],
+      ['namespaces', undefined],
+      ['nodes', stop],
+      ['secrets', stop],
+    ]);
+  });
 });

@@ -47,6 +47,7 @@ describe('a kubectl command', () => {
     ['sudo KUBECONFIG=x /usr/bin/kubectl delete pod -l a', [['label', 'a', 'pods', '-']]],
     ['"$dir"/bin/kubectl get pods -l a', [['label', 'a', 'pods', '-']]],
     ['K=$dir/kubectl "$dir/kubectl" get pods -l a', [['label', 'a', 'pods', '-']]],
+    ['docker run $registry/kubectl kubectl get pods -l a', [['label', 'a', 'pods', '-']]],
     ['$dir/kubectl${plugin} get pods -l a', []],
     ['${prefix}kubectl get pods -l a', []],
     ['x=${A:-"${B}/x"}\nkubectl get pods -l a', [['label', 'a', 'pods', '-']]],
