@@ -75,6 +75,8 @@ export interface Explained {
   readonly isMeasured?: boolean;
   /** The request is all that we understood of a log line. */
   readonly mayHaveFailed?: boolean;
+  /** The log line has only a path, which need not be one of Kubernetes. */
+  readonly isGuess?: boolean;
   /** Nothing shows that this word is a resource. */
   readonly unknownWord?: string | undefined;
   /** What to do about a refused field. It has a command, so it must not be wrapped. */
@@ -253,6 +255,7 @@ export async function explainQueries(
             ? query.request && findUnknownWord(query.request.resource, plan)
             : undefined,
           wayOut: query.sent && adviseRefusedField(requestFromQuery(query.sent, ''), context),
+          isGuess: barePath !== undefined,
           mayHaveFailed:
             isPaste && !isExplained && (barePath !== undefined || mayHaveFailed(query, text)),
         });

@@ -61,7 +61,7 @@ export const isOtherCommand = (line: string): boolean =>
 /** `watch` and its flags, and the quote that may open its command. */
 const WATCH = /^watch(?: +(?:(?:-n|--interval) [\d.]+|-[\w=.-]+))* +(?:(["'])(.*)\1$)?/;
 
-const API_PATH = /^(?:api\/v1|apis\/[\w.-]+\/v\d\w*)\/([a-z][a-z\d-]*)(?:[/?\s]|$)/;
+const API_PATH = /^(?:api\/v1|apis\/[\w.-]+\/v\d\w*)\/([a-z][A-Za-z\d-]*)(?![\w.-])/;
 /** A compiler adds the line and the column. */
 const GO_FILE = /^[^\s?]*\.go(?::\d+)*:?(?:\s|$)/;
 

@@ -1,8 +1,12 @@
 /** Decides whether `explain` reads a text as a script, and not as a query file or a paste. */
+import { contains } from '#common/sourceText/span';
+import { withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
+import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import { openQueries, scriptKindOf } from '#selectors/language/openDocument';
 import { readScript, type ScriptGet } from '#selectors/language/script/scriptGets';
 import type { ScriptKind } from '#selectors/language/script/scriptShell';
-import { hasSeveralQueries } from './pastedText';
+import { STDIN } from '../files/readText';
+import { findQueryText, hasSeveralQueries, startsLikeQuery } from './pastedText';
 import type { Recognized } from './recognize';
 
 const MARKDOWN = /\.(?:md|mdx|markdown)$/i;
@@ -23,6 +27,14 @@ const QUERY_NAME = /^# *@name /m;
 
 /** What a text may seem to be, and still be a script by its lines alone. */
 const NOT_CLAIMED: readonly Recognized['kind'][] = ['query', 'request', 'unknown'];
+/** What a script may have in its here-documents, strings and variables. */
+const MAY_BE_QUOTED: readonly Recognized['kind'][] = ['manifest', 'error', 'token'];
+
+/** How kubectl begins an error, whether we know it or not. */
+const KUBECTL_ERROR = /^(?:error: |Error from server|Unable to connect to the server)/m;
+/** A line of an error, a log or JSON, whose quotes are not a shell's. */
+const OUTPUT_LINE = /^\s*(?:["{\d]|[IWEF]\d{4} |Error |(?:level|time|ts)=)/;
+const STRING_OR_COMMENT = /"[^"]*"|'[^']*'|(?:^|\s)#.*/g;
 
 /** The kind of script that a text is, if any. `found` is what else it may be. */
 export function recognizeScript(
@@ -36,17 +48,47 @@ export function recognizeScript(
   if (declared !== undefined) {
     const { gets, mentions } = readScript(text, declared);
     if (gets.length === 0) return found === 'unknown' && mentions.length > 0 ? declared : undefined;
-    return NOT_CLAIMED.includes(found) || gets.some(hasRequest) ? declared : undefined;
+
+    const isQuoted = MAY_BE_QUOTED.includes(found) && gets.some(hasRequest);
+    const isScript = (NOT_CLAIMED.includes(found) || isQuoted) && !hasOutput(text, declared);
+    return isScript ? declared : undefined;
   }
 
   if (MARKDOWN.test(path)) return isRunbook(text, found) ? 'markdown' : undefined;
   return NOT_CLAIMED.includes(found) && !KLOG_LINE.test(text) ? undeclaredScript(text) : undefined;
 }
 
+/** Whether the reader of pasted commands finds exactly one request in the text. */
+export function hasOneCommand(pasted: string): boolean {
+  const text = findQueryText(withoutMarkup(pasted), false);
+  const isOutput = !startsLikeQuery(text);
+  const document = openQueries({ uri: STDIN, text }, { isOutput });
+  const queries = document.queries();
+
+  // That reader has no answer for a variable.
+  const variables = document.analyze().diagnostics.filter(({ reason }) => reason === 'variable');
+  const requests = queries.filter(
+    ({ request, sent, span }) =>
+      (request ?? sent) && !variables.some((variable) => contains(span, variable.span.start)),
+  );
+  return requests.length === 1 && (isOutput || queries.length === 1);
+}
+
 /** A script without any request must not take the place of another reader's answer. */
 const hasRequest = (get: ScriptGet): boolean =>
   'queries' in get &&
   get.queries.some((text) => openQueries({ uri: 'get.etcdlist', text }, {}).queries()[0]?.request);
+
+/** Whether a command was pasted with its error or its timings. A script only quotes an error, as in `grep "…"`. */
+function hasOutput(text: string, kind: ScriptKind): boolean {
+  // `error: ` may begin a rule of make.
+  if (kind !== 'makefile' && KUBECTL_ERROR.test(text)) return true;
+
+  const unquoted = text.replace(/.+/g, (line) =>
+    OUTPUT_LINE.test(line) ? line : line.replace(STRING_OR_COMMENT, ''),
+  );
+  return paragraphsOf(explainPaste(unquoted)).length > 0;
+}
 
 function isRunbook(markdown: string, found: Recognized['kind']): boolean {
   const { gets } = readScript(markdown, 'markdown');
@@ -63,6 +105,9 @@ function undeclaredScript(text: string): ScriptKind | undefined {
   const kind = guessKind(text);
   const { gets, others } = readScript(text, kind);
   if (gets.length === 0) return undefined;
+
+  // The answer for Markdown explains the errors and timings too.
+  if (kind !== 'markdown' && hasOutput(text, kind)) return undefined;
   if (kind === 'makefile') return kind;
 
   // `TOKEN=$(kubectl get secret …)` only prepares the `curl` that was pasted.

@@ -23,7 +23,7 @@ import { HEAD_BYTES, isPipe } from './inputs';
 import { QUERY_FILE } from './pastedText';
 import { READERS, readerWords, readFileHead } from './readers';
 import { readHead, isGuess, recognize, recognizeText, type Recognized } from './recognize';
-import { recognizeScript } from './recognizeScript';
+import { hasOneCommand, recognizeScript } from './recognizeScript';
 import type { Plan } from '../args/commandPlan';
 
 /**
@@ -48,6 +48,19 @@ export async function routeExplain(
   const cleaned = await recognizeOutput(text, peeked);
   const found = cleaned?.found ?? (await recognize(head, peeked));
   const script = mayBeScript(subject, given) && recognizeScript(path, text, found.kind);
+
+  // Programs rely on one JSON object for an argument with one command, and a script's answer may be an array.
+  const mustBeObject =
+    script && subject.kind === 'text' && output === 'json' && hasOneCommand(text);
+  if (mustBeObject) {
+    const command = commandLine(['explain', '--output=json', STDIN], given.invocation);
+    note(
+      given,
+      `this answer is for one request. For all lines of the script, pipe it to ${command}`,
+    );
+    return { plan, context: given };
+  }
+
   if (script) {
     // `--metrics -` needs the real standard input.
     if (subject.kind !== 'file') return { plan: { ...plan, script }, context: given };

@@ -7,8 +7,8 @@ const STATUSES = new Set(
   ),
 );
 
-/** Such as Evicted, FailedMount or CrashLoopBackOff. Kinds are nouns, such as Seed. */
-const STATUS_FORM = /[^e]ed$|^failed|backoff$/;
+/** Such as Evicted, FailedMount or CrashLoopBackOff. Kinds are nouns, such as Seed or Testbed. */
+const STATUS_FORM = /[^be]ed$|^failed|backoff$/;
 
 /** A script may also print these for an object whose kind it cannot read. */
 const VAGUE = new Set(['error', 'unknown']);

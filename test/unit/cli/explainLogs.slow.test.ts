@@ -77,6 +77,14 @@ describe('a log line with only a path', () => {
     expect(stderr).not.toContain('the last');
   });
 
+  it('is called a guess, unlike a request', async () => {
+    const line = 'INFO sending metrics to /api/v1/events';
+    expect((await piped(line)).stdout).toMatch(/^This is a guess: .* another program's\./);
+    const { stdout } = await runCommand(['explain', '-o', 'json', '-'], { input: line });
+    expect(stdout).toContain('"answer": "This is a guess: ');
+    expect((await piped('GET /api/v1/events')).stdout).not.toContain('guess');
+  });
+
   it('is the last of several', async () => {
     const { stdout, stderr } = await piped('to /api/v1/pods', 'to /api/v1/secrets');
     expect(stdout).toContain('LIST secrets');
@@ -130,12 +138,15 @@ it.each([
   expect(await runCommand(['explain', text])).toMatchObject({ code: 2, stdout: '' });
 });
 
-it.each(['api/v1/pods', 'apis/a.example.com/v1/looms?limit=1', 'api/v1/namespaces/a/secrets/b.go'])(
-  'still reads %s as a request',
-  async (text) => {
-    expect((await runCommand(['explain', text])).code).toBe(0);
-  },
-);
+it.each([
+  'api/v1/pods',
+  'api/v1/podTemplates',
+  'api/v1/pods&limit=1',
+  'apis/a.example.com/v1/looms?limit=1',
+  'api/v1/namespaces/a/secrets/b.go',
+])('still reads %s as a request', async (text) => {
+  expect((await runCommand(['explain', text])).code).toBe(0);
+});
 
 describe('a limit with a resourceVersion', () => {
   const NOTE = 'resourceVersion=7 means exactly that revision';

@@ -71,6 +71,50 @@ describe('which reader explain takes', () => {
     expect(isScript(await runCommand(['explain', '-o', 'json', `date\n${line}`]))).toBe(true);
   });
 
+  it.each([
+    ['etcdserver: mvcc: database space exceeded', 'etcd is full'],
+    ['{"message": "etcdserver: mvcc: database space exceeded"}', 'etcd is full'],
+    [
+      'I0101 10:00:00.000000 1 round_trippers.go:553] GET https://h/api/v1/pods 200 OK in 5120 milliseconds',
+      'took 5.1 s',
+    ],
+    [' 5000 /registry/pods\n  300 /registry/secrets', '5,000'],
+  ])('explains the output %j in a file that is named like a script', async (output, words) => {
+    const file = fileOf('paste.sh', ['kubectl get pods -A', output]);
+    expect((await runCommand(['explain', file])).stdout).toContain(words);
+  });
+
+  it.each([
+    ['a.sh', 'kubectl get pods 2>&1 | grep "etcdserver: mvcc: database space exceeded"'],
+    ['a.sh', 'kubectl get pods # etcdserver: mvcc: database space exceeded'],
+    ['Makefile', 'error: all\n\tkubectl get pods'],
+  ])('reads %s as a script if it only mentions an error: %j', async (name, text) =>
+    expect(isScript(await runCommand(['explain', '-o', 'json', fileOf(name, [text])]))).toBe(true),
+  );
+
+  it('gives no price as the answer to an unknown error', async () => {
+    const session = ['export A=b', 'kubectl get pods -A', 'error: something odd'];
+    expect(await piped(session)).toMatchObject({ code: 2, stdout: '' });
+  });
+
+  it.each([
+    '#!/bin/sh\n# kubectl get nodes is cheap\nkubectl get pods -A',
+    'N=$(kubectl get nodes)\nkubectl get pods -A',
+    'set -e\nkubectl get cm -n $NS\nkubectl get pods -A',
+  ])('prints one JSON object for an argument with one command: %j', async (text) => {
+    const { stdout, stderr } = await runCommand(['explain', '-o', 'json', text]);
+    expect(JSON.parse(stdout)).toMatchObject({ request: 'LIST pods in all namespaces, limit 500' });
+    expect(stderr).toContain('For all lines of the script, pipe it to');
+    expect((await runCommand(['explain', text])).stderr).not.toContain('For all lines');
+  });
+
+  it.each([
+    'set -e\nkubectl get nodes\nkubectl get pods',
+    'kubectl get nodes\nkubectl get pods -n $NS',
+  ])('prints an array for an argument with several commands: %j', async (text) =>
+    expect(isScript(await runCommand(['explain', '-o', 'json', text]))).toBe(true),
+  );
+
   it('is named by run for a list with a variable', async () => {
     const run = async (name: string, line: string): Promise<string> =>
       (await runCommand(['run', fileOf(name, [line])])).stderr;

@@ -77,6 +77,7 @@ describe('a number before a word', () => {
     '71 Secret\n3 Error',
     '71 Kettle\n3 Unknown',
     '71 Seed\n3 Mapping',
+    '71 Testbed\n3 Mapping',
     '71 kettles\n3 ReadySet',
     '71 kettles.shop.internal',
     '71 masterleases\n3 services',

@@ -290,6 +290,20 @@ describe('a log that quotes an object', () => {
   });
 
   it.each([
+    ['before', `${start}${start}---\n${yaml}`],
+    ['after', `${yaml}---\n${start}${start}`],
+  ])('is a manifest with warnings only %s it', async (_, text) =>
+    expect((await explain(text)).stderr).toContain('the input has a manifest'),
+  );
+
+  it.each([
+    ['goes on below it', `${start}${yaml}${start}`],
+    ['has an error above it', `E0312 07:58:00.000000 1 a.go:1] ${FULL}\n${start}${yaml}`],
+  ])('is no manifest if the log %s', async (_, text) =>
+    expect((await explain(text)).stderr).not.toContain('has a manifest'),
+  );
+
+  it.each([
     ['after one warning of kubectl', `${start}${yaml}`],
     ['after repeated warnings of kubectl', `${discovery.repeat(4)}${yaml}`],
     ['that holds a log', `${yaml}data:\n  log: |\n    ${start}    ${start}`],

@@ -46,8 +46,16 @@ function withShellVariables(recipes: string): string {
 /** A fenced block, with its language and its lines. An unclosed one ends with the file. */
 const FENCED =
   /^[ \t>]*(?:(?:[-*+]|\d+\.) +)?(`{3,}|~{3,})[ \t{.]*([\w-]*)[^`\n]*\n([^]*?)(?:^[ \t>]*\1|(?![^]))/dgm;
+/** kubectl with what a query file allows before it, and the lines that continue it. */
+const COMMAND =
+  /(?:\w+=\$\(|if (?:! )?|(?:\w+=[^\s'"]* +|(?:sudo|time|k3s|rke2|microk8s) +){0,9})(?:[\w.~/-]*\/)?(?:kubectl|oc)(?:\.exe)? (?:.*\\\r?\n)*.*/;
 /** Code within a sentence, or a line outside any fence that starts with kubectl. */
-const UNFENCED = /`([^`\n]+)`|^[ \t]*((?:\$ )?(?:kubectl|oc) (?:.*\\\r?\n)*.*)/dgm;
+const UNFENCED = new RegExp(
+  String.raw`\x60([^\x60\n]+)\x60|^[ \t]*((?:\$ )?${COMMAND.source})`,
+  'dgm',
+);
+/** In a block of YAML or another language, an indented command is a part of the data. */
+const UNINDENTED = new RegExp(`^${COMMAND.source}`, 'dgm');
 const SHELL_LANGUAGE =
   /^(?:|(?:ba|k|z)?sh|shell[\w-]*|(?:ba)?sh-session|console|terminal|te?xt|plain\w*|kubectl|cli)$/i;
 /** These shells write a command as bash does, unless it continues on the next line. */
@@ -66,12 +74,17 @@ function shellOfMarkdown(markdown: string): ScriptShell {
   for (const block of markdown.matchAll(FENCED)) {
     const [, , language = '', code = ''] = block;
     const isLikeBash = WINDOWS_SHELL.test(language) && !WINDOWS_CONTINUATION.test(code);
-    if (!SHELL_LANGUAGE.test(language) && !isLikeBash) continue;
+    if (WINDOWS_SHELL.test(language) && !isLikeBash) continue;
+
+    const whole = spanOf(block, 3, 0);
+    if (!SHELL_LANGUAGE.test(language) && !isLikeBash) {
+      for (const found of code.matchAll(UNINDENTED)) parts.push(spanOf(found, 0, whole.start));
+      continue;
+    }
 
     // In a terminal's session, the lines without a prompt are output.
-    const whole = spanOf(block, 3, 0);
     const commands = [...code.matchAll(PROMPTED)].map((found) => spanOf(found, 1, whole.start));
-    const loose = [...code.matchAll(UNFENCED)].filter(([, , line]) => /^[ko]/.test(line ?? ''));
+    const loose = [...code.matchAll(UNFENCED)].filter(([, , line]) => /^[^$]/.test(line ?? ''));
     if (commands.length === 0) parts.push(whole);
     else parts.push(...commands, ...loose.map((found) => spanOf(found, 2, whole.start)));
   }

@@ -189,6 +189,22 @@ it('reads a block of PowerShell, unless a command continues on the next line', (
   expect(queries('```powershell\nkubectl get pods `\n  -n dock\n```', 'markdown')).toEqual([]);
 });
 
+it.each([
+  'sudo kubectl get pods -n dock',
+  'PODS=$(kubectl get pods -n dock)',
+  'if ! kubectl get pods -n dock; then',
+  './bin/kubectl get pods -n dock',
+  '```yaml\nkubectl get pods -n dock\nscript: |\n  kubectl get secrets\n```',
+  '```\n$ date\nsudo kubectl get pods -n dock\n```',
+])('reads a line of Markdown that a query file would run: %j', (text) =>
+  expect(queries(text, 'markdown')).toEqual([IN_DOCK]),
+);
+
+it.each([
+  "A=${A%%'${'*}\nkubectl get pods -n dock",
+  `A="\${A:-'\${B}'}"\nkubectl get pods -n dock`,
+])('finds kubectl in %j', (text) => expect(queries(text, 'shellscript')).toEqual([IN_DOCK]));
+
 it('reads the code of a Markdown file, and not its prose or output', () => {
   const runbook = [
     "Don't wait for kubectl get to end. Run `kubectl get nodes`.",
