@@ -6,9 +6,10 @@ import type { RowWriter } from '../output/rows';
 export function withSizeNote(writer: RowWriter, sizes: LargeObjects, context: Context): RowWriter {
   return {
     ...writer,
-    rows: (items) => {
+    rows: async (items) => {
+      // A table works out each size, which then needs no estimate.
+      await writer.rows(items);
       sizes.add(items);
-      return writer.rows(items);
     },
     end: async (end) => {
       await writer.end(end);

@@ -40,9 +40,12 @@ export class LargeObjects {
       // The row of an API server's Table comes without its object.
       if (item.object.tableRow !== undefined) continue;
 
-      const { size } = item;
+      // The exact size of an API server's object costs a serialization, so only the largest gets it.
+      const estimate = item.object.estimateSize?.() ?? item.size;
+      if (estimate > (this.largest?.size ?? 0)) this.largest = item;
+
+      const size = item === this.largest ? item.size : estimate;
       this.counts.set(size, (this.counts.get(size) ?? 0) + 1);
-      if (size > (this.largest?.size ?? 0)) this.largest = item;
     }
   }
 

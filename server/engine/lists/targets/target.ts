@@ -48,6 +48,8 @@ export interface StoredValue {
   readonly decryptedWith?: EncryptionKey | undefined;
   /** Set if an API server sent a `Table`. Then `object` has only its type and metadata. */
   readonly tableRow?: TableRow | undefined;
+  /** Set if `value` is built on first use. Returns about its length, without building it. */
+  readonly estimateSize?: () => number;
 }
 
 export interface ListTarget extends Pick<Crd, 'servedBy'> {

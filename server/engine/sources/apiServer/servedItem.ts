@@ -3,6 +3,7 @@ import { utf8 } from '#common/cluster/bytes';
 import type { TableRow } from '#engine/kube/columns/tableColumns';
 import { jsonMetadata } from '#engine/kube/decode/jsonMetadata';
 import { parseJsonObject } from '#engine/kube/decode/jsonText';
+import { estimateJsonBytes } from '#engine/kube/print/estimateJsonBytes';
 import { compactJson } from '#engine/kube/print/json';
 import { textAt } from '#engine/lists/targets/jsonFields';
 import type { ListItem } from '#engine/store/interfaces';
@@ -75,6 +76,7 @@ function servedValue(
   return {
     object,
     tableRow,
+    estimateSize: () => bytes?.length ?? estimateJsonBytes(members),
     get value() {
       return object.value;
     },
