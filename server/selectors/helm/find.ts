@@ -1,6 +1,6 @@
 /** Finds the chart of a file, and the user's Helm. */
 import { lstatSync, readlinkSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, normalize, resolve } from 'node:path';
 import { isBelow } from '#common/files/localPath';
 import { readPath, searchPath } from '#common/process/searchPath';
 import { ChartError, type ChartRequest } from './model';
@@ -84,7 +84,11 @@ export function findHelm(
   checked: readonly string[],
   isWindows = process.platform === 'win32',
 ): string {
-  const found = searchPath('helm', readPath(env, isWindows) ?? '', isWindows).files;
+  const folders = (readPath(env, isWindows) ?? '').split(delimiter);
+
+  // An entry may have quotes, or `..` after a missing folder. What a shell would find comes first.
+  const tidied = folders.map((folder) => normalize(folder.replaceAll('"', '')));
+  const found = searchPath('helm', [...folders, ...tidied].join(delimiter), isWindows).files;
   const helm = found.find((file) => !isWindows || !checked.some((at) => isBelow(at, file)));
   if (helm !== undefined) return helm;
 

@@ -1,5 +1,5 @@
 /** What needs no Helm: finding it, the flags, and the changes to a template's copy. */
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findHelm, rootOf } from '#selectors/helm/find';
@@ -27,6 +27,22 @@ describe('without Helm', () => {
   it('never takes a helm from the current folder', () => {
     const PATH = ['', '.', '../workspace', tools].join(delimiter);
     expect(findHelm({ PATH }, [], false)).toBe(join(tools, 'helm'));
+  });
+
+  it.each([
+    ['quotes', `"${tools}"`],
+    ['.. after a missing folder', `${root}/missing/../tools`],
+  ])('finds helm through an entry of PATH with %s', (_, PATH) => {
+    expect(realpathSync(findHelm({ PATH }, [], false))).toBe(realpathSync(join(tools, 'helm')));
+  });
+
+  it('prefers the helm that a shell finds to one in a quoted entry', () => {
+    const PATH = [`"${workspace}"`, tools].join(delimiter);
+    expect(findHelm({ PATH }, [], false)).toBe(join(tools, 'helm'));
+  });
+
+  it.each(['""', '"."', 'missing/..', '"../workspace"'])('skips the relative entry %s', (PATH) => {
+    expect(() => findHelm({ PATH }, [], false)).toThrow('helm was not found');
   });
 
   it('never takes a helm.exe from the workspace on Windows', () => {
