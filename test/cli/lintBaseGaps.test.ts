@@ -156,6 +156,7 @@ configMapGenerator: [{name: heat, files: [key=heat.txt]}]`,
 describe.each([
   ['an LFS pointer', 'version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 11\n'],
   ['binary', gzipSync(OLD)],
+  ['encrypted by git-crypt', Buffer.concat([Buffer.from('\0GITCRYPT\0'), Buffer.alloc(200, 0x9c)])],
 ])('an old file that is %s', (_, stored) => {
   const SECRET = 'apiVersion: v1\nkind: Secret\nmetadata: {name: key}\n';
   const FILES = {
@@ -176,6 +177,35 @@ describe.each([
       expect(gaps).toContain(`filtered ${name}`);
     },
   );
+
+  const REPLICAS = '- {op: add, path: /spec/replicas, value: 2}';
+
+  it.each([
+    [
+      'a merge patch',
+      'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kiln}\nspec: {replicas: 2}',
+    ],
+    ['a JSON patch', REPLICAS],
+  ])('is named, but hides no change, if it is %s without a selector', async (__, patch) => {
+    const before = {
+      'app/kustomization.yaml':
+        'resources: [a.yaml]\npatches: [{path: patch.yaml, target: {name: kiln}}]',
+      'app/a.yaml': OLD,
+      'app/patch.yaml': stored,
+    };
+    expect(await lintChange(before, { 'app/a.yaml': NEW, 'app/patch.yaml': patch })).toMatchObject({
+      refused: ['error app/a.yaml:6'],
+      gaps: ['filtered app/patch.yaml'],
+    });
+  });
+
+  it('gives no error if it is a component with labels and an inline patch', async () => {
+    const name = 'part/kustomization.yaml';
+    const component = `${FILES[name]}\npatches: [{target: {name: kiln}, patch: "${REPLICAS}"}]`;
+    const result = await lintChange({ ...FILES, [name]: stored }, { [name]: component });
+    expect(result.refused).toEqual([]);
+    expect(result.gaps).toContain('build app/kustomization.yaml');
+  });
 
   it('gives no error if it was a patch that has moved into its base', async () => {
     const after = {

@@ -56,6 +56,7 @@ describe('the commit', () => {
   it.each([
     ['the new selector', NEW, []],
     ['a third selector', workload('app: stove'), REFUSED.refused],
+    ['an invalid selector', workload('app: stove', { labels: 'app: kiln' }), REFUSED.refused],
     ['no such workload', '', REFUSED.refused],
   ])('is also the tag itself, if its side branch has %s', async (_, text, refused) => {
     const repository = changed();

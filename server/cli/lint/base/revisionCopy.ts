@@ -11,7 +11,7 @@ import { cached } from '#selectors/language/cached';
 import type { Context } from '../../context';
 import { usageError } from '../../exit';
 import { GitError, runGit } from '../runGit';
-import { hidesWorkloads, UNKNOWN_CONTENT } from './filteredFiles';
+import { hidesWorkloads, isPatchWithoutSelector, UNKNOWN_CONTENT } from './filteredFiles';
 import { LACKS_FILES, realPath, type Revision, type TreeEntry } from './revision';
 
 export const COPY_LIMITS = { files: 50_000, bytes: 256 * 1024 ** 2 };
@@ -121,9 +121,12 @@ export class RevisionCopy {
 
       const end = start + Number(size);
       const stored = output.subarray(start, end);
-      const isFiltered = hidesWorkloads(stored, join(this.revision.root, name));
+      const today = join(this.revision.root, name);
+      const isFiltered = hidesWorkloads(stored, today);
       if (isFiltered) this.filtered.push(join(this.folder, name));
-      this.write(name, isFiltered ? UNKNOWN_CONTENT : stored);
+
+      const mayHideSelector = isFiltered && !isPatchWithoutSelector(today);
+      this.write(name, mayHideSelector ? UNKNOWN_CONTENT : stored);
       this.written.add(name);
       at = end + 1;
 

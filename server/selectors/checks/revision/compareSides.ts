@@ -13,9 +13,14 @@ export interface Change {
   readonly refusal: Refusal;
 }
 
+/** One of today's workloads, and the earlier ones with which it was compared. */
+interface Compared {
+  readonly after: Workload;
+  readonly candidates: readonly Workload[];
+}
+
 export interface Comparison {
-  /** Today's workloads that were compared with an earlier one. */
-  readonly compared: readonly Workload[];
+  readonly compared: readonly Compared[];
   readonly changes: readonly Change[];
   readonly gaps: readonly Gap[];
 }
@@ -30,7 +35,7 @@ interface Partners {
 export function compareSides(old: Side, today: Side): Comparison {
   const changes: Change[] = [];
   const gaps = [...today.gaps, ...old.gaps];
-  const compared: Workload[] = [];
+  const compared: Compared[] = [];
 
   const pairing = new Pairing(old, today);
   for (const after of today.workloads) {
@@ -52,7 +57,7 @@ export function compareSides(old: Side, today: Side): Comparison {
     }
 
     changes.push(...found);
-    compared.push(after);
+    compared.push({ after, candidates });
   }
 
   // A workload without a known name may be the partner of any new one.
@@ -67,7 +72,10 @@ export function compareSides(old: Side, today: Side): Comparison {
 export function alsoChangedIn(other: Comparison, changes: readonly Change[]): Change[] {
   const keyOf = (workload: Workload): string => `${workload.file}\0${placeOf(workload)}`;
   const partOf = ({ after, refusal }: Change): string => `${keyOf(after)}\0${refusal.part}`;
-  const compared = new Set(other.compared.map(keyOf));
+  const judged = other.compared.filter(({ after, candidates }) =>
+    candidates.some((before) => wasValid(before, after)),
+  );
+  const compared = new Set(judged.map(({ after }) => keyOf(after)));
   const refused = new Set(other.changes.map(partOf));
   return changes.filter((it) => !compared.has(keyOf(it.after)) || refused.has(partOf(it)));
 }
@@ -138,18 +146,22 @@ const MUTABLE_VERSION = /^(?:extensions|apps)\/v1beta1$/;
 
 function changesOf(before: Workload, after: Workload): Change[] {
   if (MUTABLE_VERSION.test(after.object.apiVersion ?? '')) return [];
+  if (!wasValid(before, after)) return [];
 
-  // The server refuses a selector that misses its own template, so that one was never installed.
-  const { requirements = [] } = workloadSelector(before.object) ?? {};
-  const toolKeys = [...(before.toolKeys ?? []), ...(after.toolKeys ?? [])];
-  const wasValid = requirements.every(
-    (it) => toolKeys.includes(it.key) || mayBeMet(it, before.object),
-  );
-  if (!wasValid) return [];
-
+  const toolKeys = toolKeysOf(before, after);
   const refusals = findRefusals(without(toolKeys, after.object), without(toolKeys, before.object));
   return refusals.map((refusal) => ({ before, after, refusal }));
 }
+
+/** The server refuses a selector that misses its own template, so that one was never installed. */
+function wasValid(before: Workload, after: Workload): boolean {
+  const { requirements = [] } = workloadSelector(before.object) ?? {};
+  const toolKeys = toolKeysOf(before, after);
+  return requirements.every((it) => toolKeys.includes(it.key) || mayBeMet(it, before.object));
+}
+
+const toolKeysOf = (...workloads: Workload[]): string[] =>
+  workloads.flatMap(({ toolKeys = [] }) => toolKeys);
 
 /** Leaves out the selector's labels that Argo CD sets, whatever the file says. */
 function without(keys: readonly string[], object: ObjectSummary): ObjectSummary {
