@@ -60,17 +60,19 @@ it("cuts lint's commands for charts, which are rows and no steps", () => {
 });
 
 describe('with rows=20', () => {
-  const caller = { users: times(30, String), rows: times(30, String) };
+  /** A caller with `kept` of its 30 users and rows, which each have `length` characters. */
+  function caller(length: number, kept = 30): object {
+    const list = times(kept, (i) => String(i).padEnd(length));
+    const leftOut = { usersLeftOut: 30 - kept, rowsLeftOut: 30 - kept };
+    return { users: list, rows: list, ...(kept < 30 && leftOut) };
+  }
 
-  it('keeps the lists inside a row at their default length, and counts the rest', () => {
-    const short = {
-      users: times(5, String),
-      usersLeftOut: 25,
-      rows: times(5, String),
-      rowsLeftOut: 25,
-    };
-    expect(cut({ callers: times(21, () => caller) }, 20)).toEqual({
-      callers: times(20, () => short),
+  it.each([
+    ['20 entries if they fit 32 kB', 35, 20],
+    ['their default length above 32 kB', 37, 5],
+  ])('gives the lists inside a row %s, and counts the rest', (_, length, kept) => {
+    expect(cut({ callers: times(21, () => caller(length)) }, 20)).toEqual({
+      callers: times(20, () => caller(length, kept)),
       callersLeftOut: 1,
     });
   });
@@ -86,14 +88,8 @@ describe('with rows=20', () => {
     });
   });
 
-  it("gives 20 entries of each list in a table's only row", () => {
-    const long = {
-      users: times(20, String),
-      usersLeftOut: 10,
-      rows: times(20, String),
-      rowsLeftOut: 10,
-    };
-    expect(cut({ callers: [caller] }, 20)).toEqual({ callers: [long] });
+  it("gives 20 entries of each list in a table's only row, also above 32 kB", () => {
+    expect(cut({ callers: [caller(1000)] }, 20)).toEqual({ callers: [caller(1000, 20)] });
   });
 });
 
