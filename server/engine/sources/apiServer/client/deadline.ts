@@ -22,6 +22,11 @@ export class Deadline {
     this.resume();
   }
 
+  /** The whole time. Infinity if there is no limit. */
+  get timeoutMs(): number {
+    return this.limitMs;
+  }
+
   get hasExpired(): boolean {
     return this.expiry.signal.aborted;
   }

@@ -144,7 +144,8 @@ describe('a reset connection', () => {
     expect(requests).toHaveLength(11);
   });
 
-  it('is replaced after a second only while the server seems to be up', async () => {
+  /** A server that resets every request but `/up`. Pauses end at once. */
+  async function serveOnlyUp() {
     const pause = vi.spyOn(timers, 'setTimeout').mockResolvedValue(undefined);
     syncBuiltinESMExports();
     onTestFinished(() => {
@@ -154,16 +155,32 @@ describe('a reset connection', () => {
     const { get } = await serve(({ socket, url }, response) =>
       url === '/up' ? response.end('ok') : socket.destroy(),
     );
-    const pausesOfFailure = async () => {
+    const pausesOfFailure = async (options?: GetOptions) => {
       pause.mockClear();
-      await expect(get()).rejects.toMatchObject({ kind: 'unreachable' });
+      await expect(get('/api', options)).rejects.toMatchObject({ kind: 'unreachable' });
       return pause.mock.calls.map(([ms]) => ms);
     };
+
+    return { get, pausesOfFailure };
+  }
+
+  it('is replaced after a second only while the server seems to be up', async () => {
+    const { get, pausesOfFailure } = await serveOnlyUp();
 
     expect(await pausesOfFailure()).toEqual(Array(10).fill(100));
     await get('/up');
     expect(await pausesOfFailure()).toEqual(Array(10).fill(1000));
     expect(await pausesOfFailure()).toEqual(Array(10).fill(100));
+  });
+
+  it.each([
+    [60_000, 1000],
+    [5000, 250],
+    [1900, 100],
+  ])('with a timeout of %i ms is replaced after %i ms', async (silenceMs, pauseMs) => {
+    const { get, pausesOfFailure } = await serveOnlyUp();
+    await get('/up');
+    expect(await pausesOfFailure({ silenceMs })).toEqual(Array(10).fill(pauseMs));
   });
 
   it.each([{ noRetries: true }, { connection: 0 }])('fails a request with %j', async (options) => {
