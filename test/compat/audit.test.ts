@@ -323,8 +323,41 @@ it('audit names the workload and the FlowSchema of requests that get 429', async
     JSON.stringify(sent('till', at, { user, responseStatus: { code: 429 } })),
     `${time(at)} "HTTP" verb="LIST" URI="/api/v1/pods" latency="1ms" userAgent="till/2.0" audit-ID="till-${at}" apf_pl="narrow" apf_fs="tills" resp=429`,
   ]);
-  const report = jsonOf(await run(['audit', '-', '-o', 'json'], log.flat().join('\n')));
+  const audit = (...args: string[]) =>
+    run(['audit', '-', '-ojson', ...args], log.flat().join('\n'));
+
+  const report = jsonOf(await audit());
   expectShape(report, contract.auditThrottled);
+  const basis: unknown = expect.stringMatching(/^(?:measured|guessed)$/);
+  expect(report).toMatchObject({
+    findings: [{ basis, flowSchema: 'tills', priorityLevel: 'narrow' }],
+  });
+  expect(jsonOf(await audit('--requests'))).toContainEqual(
+    expect.objectContaining({ pod: 'till-0' }),
+  );
+});
+
+it('audit puts an error before the warning about a client that has no link to it', async () => {
+  const failed = {
+    verb: 'create',
+    responseStatus: { code: 500, message: 'etcdserver: no leader' },
+  };
+  const events = [
+    ...Array.from({ length: 30 }, (_, i) =>
+      sent('crawler', 6 * i, { stageTimestamp: time(6 * i + 4.25) }),
+    ),
+    ...Array.from({ length: 200 }, (_, i) => sent('deployer', 1200 + i, failed)),
+  ];
+  const log = events.map((each) => JSON.stringify(each)).join('\n');
+
+  const report = jsonOf(await run(['audit', '-', '-ojson'], log));
+  expect(report).toMatchObject({
+    findings: [
+      { severity: 'error', reason: 'etcd-no-leader' },
+      { severity: 'warning', caller: 'crawler' },
+    ],
+  });
+  expect(report).not.toHaveProperty('findings.0.causedBy');
 });
 
 describe('audit --requests', () => {

@@ -453,18 +453,41 @@ describe('run', () => {
     ['a list after export', [`export NODES="$(${nodes})"`], 1],
     ['a list in the head of a loop', [`for node in $(${nodes} -o name); do`, 'done'], 1],
     ['a list in a condition', [`if ${nodes}; then`, 'fi'], 1],
-  ])('runs a file with %s, which also passes lint', async (_, file, line) => {
+    ['a list in a negated condition', [`if ! ${nodes} >/dev/null; then`, 'fi'], 1],
+  ])('runs a file with %s, which also passes lint and explain', async (_, file, line) => {
     expect(await runLines(file)).toEqual({ code: exitCodes.done, lists: [line], errors: [] });
     writeFileSync(join(dir, 'runbook.etcdlist'), file.join('\n'));
-    expect(outcome(await run(['lint', 'runbook.etcdlist']))).toBe(0);
+    const checks = ['lint', 'explain'].map((command) => run([command, 'runbook.etcdlist']));
+    expect((await Promise.all(checks)).map(outcome)).toEqual([0, 0]);
   });
 
-  it('--kubernetes-version does not change the rows', async () => {
-    const listed = (...args: string[]) => ask(['run', '-', '-oname', ...args], nodes);
-    const [plain, older] = await Promise.all([listed(), listed('--kubernetes-version=1.30')]);
-    expect(plain.stdout).toMatch(/^node\//);
-    expect([outcome(older), older.stdout]).toEqual([0, plain.stdout]);
+  it.each([
+    'pods=$(kubectl get pods -A -l app=nginx)',
+    'kubectl get pods -A -l app=nginx | grep "$node"',
+    'kubectl get pods -A -l app=nginx > "$folder/pods.txt"',
+    'kubectl get pods -A 2>/dev/null -l app=nginx',
+  ])('keeps the selector of %s', async (line) => {
+    const queries = jsonOf(await ask(['run', '-', '-ojson'], line)) as { list: Listed }[];
+    expect(queries.map(({ list }) => list.items.length)).toEqual([4]);
   });
+
+  it('exits with 2 for a variable among the words behind a redirection', async () => {
+    const result = await ask(['run', '-'], `${nodes} 2>/dev/null $FLAGS`);
+    expect(result).toMatchObject({ code: exitCodes.usage, stdout: '' });
+  });
+
+  it.each(['1.30', '1.33.2'])(
+    '--kubernetes-version=%s does not change the rows',
+    async (version) => {
+      const listed = (...args: string[]) => ask(['run', '-', '-oname', ...args], nodes);
+      const [plain, older] = await Promise.all([
+        listed(),
+        listed(`--kubernetes-version=${version}`),
+      ]);
+      expect(plain.stdout).toMatch(/^node\//);
+      expect([outcome(older), older.stdout]).toEqual([0, plain.stdout]);
+    },
+  );
 
   it('--keep-going runs the valid queries of a file with an error, and exits with 2', async () => {
     const result = await runLines([nodes, "list pods -l 'tier notin (db'", nodes], '--keep-going');
@@ -476,9 +499,40 @@ describe('run', () => {
     expect(await runLines(file, '--keep-going')).toMatchObject({ lists: [4] });
   });
 
-  it('--keep-going stops at a line that changes the cluster', async () => {
-    const result = await runLines([nodes, 'kubectx staging', nodes], '--keep-going');
-    expect(result).toEqual({ code: exitCodes.usage, lists: [1], errors: [2] });
+  it('--keep-going has the request and the error of a line that is no query', async () => {
+    const file = ['set -eu', 'kubectl get all', nodes].join('\n');
+    const { stdout } = await ask(['run', '-', '-ojson', '--keep-going'], file);
+    const queries = JSON.parse(stdout) as { line: number }[];
+    expectShape(
+      queries.find(({ line }) => line === 2),
+      { request: 'string', error: 'string' },
+    );
+    expect(queries.at(-1)).toMatchObject({ line: 3, list: { kind: 'List' } });
+  });
+
+  it('--keep-going runs no command of a quoted text', async () => {
+    const file = ['ssh bastion "', 'kubectl get secrets -A', '"', nodes];
+    expect(await runLines(file, '--keep-going')).toMatchObject({ lists: [4] });
+  });
+
+  it.each(['kubectx staging', `NODES=$(${nodes}); kubectx staging`])(
+    '--keep-going stops at %s, which changes the cluster',
+    async (line) => {
+      const result = await runLines([nodes, line, nodes], '--keep-going');
+      expect(result).toEqual({ code: exitCodes.usage, lists: [1], errors: [2] });
+    },
+  );
+
+  it('--keep-going runs no later query after a change of the cluster behind a pipe', async () => {
+    const file = [nodes, 'kubectl get namespaces | grep -q shop && kubectx staging', nodes];
+    const { code, lists } = await runLines(file, '--keep-going');
+    expect([code, lists[0]]).toEqual([exitCodes.usage, 1]);
+    expect(lists).not.toContain(3);
+  });
+
+  it('runs the last line of a file although it changes the cluster behind a pipe', async () => {
+    const result = await runLines([`${nodes} | grep -q edge && kubectx staging`]);
+    expect(result).toEqual({ code: exitCodes.done, lists: [1], errors: [] });
   });
 });
 

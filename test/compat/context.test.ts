@@ -1,5 +1,5 @@
 /** What a list on a context sends, what its receipt says about etcd's pages, and failed reads. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
@@ -180,14 +180,23 @@ it('impersonates without kubectl, also if the cluster has an unknown field', asy
   }
 });
 
-describe('an account that may list only Namespaces', () => {
-  const DISCOVERY = /^\/(?:version|api(?:\/v1)?|apis(?:\/[^/]+){0,2})$/;
+const DISCOVERY = /^\/(?:version|api(?:\/v1)?|apis(?:\/[^/]+){0,2})$/;
 
+/** Refuses every request but discovery and these paths. */
+const only =
+  (paths: readonly string[]): Override =>
+  ({ pathname }) => {
+    const isAllowed = DISCOVERY.test(pathname) || paths.includes(pathname);
+    return isAllowed ? undefined : [403, { kind: 'Status', code: 403, reason: 'Forbidden' }];
+  };
+
+describe('an account that may list only Namespaces', () => {
   async function run(args: string) {
-    const { kubeconfig } = await startFakeCluster([namespace('shop')], {}, ({ pathname }) => {
-      const isAllowed = DISCOVERY.test(pathname) || pathname === '/api/v1/namespaces';
-      return isAllowed ? undefined : [403, { kind: 'Status', code: 403, reason: 'Forbidden' }];
-    });
+    const { kubeconfig } = await startFakeCluster(
+      [namespace('shop')],
+      {},
+      only(['/api/v1/namespaces']),
+    );
     return cli.run([...words(args), `--kubeconfig=${kubeconfig}`]);
   }
 
@@ -206,6 +215,19 @@ describe('an account that may list only Namespaces', () => {
     );
   });
 });
+
+it.each(['usage', 'overview --interval=1s'])(
+  "%s in a pipe exits with 0 if the account may also list the Pods of its context's namespace",
+  async (args) => {
+    const allowed = ['/api/v1/namespaces', '/api/v1/namespaces/shop/pods'];
+    const { kubeconfig } = await startFakeCluster([namespace('shop'), ...pods], {}, only(allowed));
+    const config = JSON.parse(readFileSync(kubeconfig, 'utf8')) as object;
+    const contexts = [{ name: 'prod', context: { cluster: 'c', user: 'u', namespace: 'shop' } }];
+    writeFileSync(kubeconfig, JSON.stringify({ ...config, contexts }));
+
+    expect(outcome(await cli.run([...words(args), `--kubeconfig=${kubeconfig}`]))).toBe(0);
+  },
+);
 
 it('token check exits with 0 for a token of Events whose own etcd still has its revision', async () => {
   const event = { metadata: { name: 'restart', namespace: 'shop' } };

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
-import { GIT_ENV, Repository, workload } from '#test/lint/gitRepository';
+import { GIT_ENV, Repository, workload, type Edits } from '#test/lint/gitRepository';
 import { cli } from '#test/processes/cli';
 import * as contract from './contract';
 import { expectShape } from './shape';
@@ -50,7 +50,60 @@ it('--base exits with 1 for a changed selector, and with 2 for a missing revisio
   expectShape(report, contract.baseLint);
   expect(report).toMatchObject({
     findings: [{ code: 'immutable-selector', severity: 'error' }],
-    base: { revision: 'main', compared: 1, notCompared: [{ reason: 'needsHelm' }] },
+    base: {
+      revision: 'main',
+      commit: repository.git(['rev-parse', 'main']),
+      compared: 1,
+      notCompared: [{ reason: 'needsHelm', mayHaveChanged: false }],
+    },
+  });
+});
+
+const KILN = workload('app: kiln');
+
+async function lintChange(before: Edits, after: Edits): Promise<unknown> {
+  const { root } = Repository.with(before).edit(after);
+  return jsonOf(await lint([root, '--base=main', '--severity=remark', '-ojson'], GIT_ENV));
+}
+
+it.each([
+  ['stays the same', workload('app: kiln', { labels: 'app: kiln, tier: hot' })],
+  [
+    'has a new ignore comment',
+    workload('app: oven', { comment: ' # etcd-list-ignore immutable-selector' }),
+  ],
+])('--base exits with 0 for a selector that %s', async (_, after) => {
+  const report = await lintChange({ 'kiln.yaml': KILN }, { 'kiln.yaml': after });
+  expect(report).toMatchObject({ findings: [], base: { compared: 1 } });
+});
+
+it('--base exits with 0 for a selector that the named revision already has', async () => {
+  const oven = { 'kiln.yaml': workload('app: oven') };
+  const repository = Repository.with({ 'kiln.yaml': KILN }).commit(oven);
+  repository.git(['switch', '--quiet', '--create', 'topic', 'main^']);
+  repository.edit(oven);
+
+  expect(outcome(await lint([repository.root, '--base=main'], GIT_ENV))).toBe(0);
+});
+
+it('--base exits with 0 for a changed selector if Flux may recreate the workload', async () => {
+  const flux =
+    'apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: kiln}\nspec: {path: ./app, force: true}\n';
+  const before = { 'flux.yaml': flux, 'app/kiln.yaml': KILN };
+  expect(await lintChange(before, { 'app/kiln.yaml': workload('app: oven') })).toMatchObject({
+    findings: [{ code: 'immutable-selector', severity: 'information' }],
+  });
+});
+
+const helmRelease = (interval: string) =>
+  `apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: kiln}\nspec: {interval: ${interval}}\n`;
+
+it.each([
+  ['gitOps', helmRelease('5m'), helmRelease('1h')],
+  ['filtered', 'version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 200\n', KILN],
+])('--base exits with 0 for a change that it cannot compare: %s', async (reason, before, after) => {
+  expect(await lintChange({ 'kiln.yaml': before }, { 'kiln.yaml': after })).toMatchObject({
+    base: { notCompared: [{ reason, mayHaveChanged: true }] },
   });
 });
 
@@ -132,6 +185,16 @@ it('checks a script and a Makefile, and does not contact the etcd in the environ
   expect(onConnection).not.toHaveBeenCalled();
 });
 
+it.each([
+  ['below nested quotes', 'OUT=${OUT:-"${HOME}/out"}\nkubectl'],
+  ['of a kubectl in a quoted folder', '"$tools"/bin/kubectl'],
+])('exits with 1 for an invalid selector %s', async (_, start) => {
+  writeFileSync(join(dir, 'job.sh'), `${start} get services -l 'tier notin (db'\n`);
+  const { code, stdout } = await lint(['job.sh', '-ojson']);
+  expect(code).toBe(exitCodes.failed);
+  expect(JSON.parse(stdout)).toMatchObject({ findings: [{ code: 'label-selector' }] });
+});
+
 it('reads .etcd-list.yml, the severity remark, and a name to exclude at any depth', async () => {
   cpSync(join(dir, 'project/generated'), join(dir, 'team'), { recursive: true });
   cpSync(join(dir, 'project/generated'), join(dir, 'team/shop/drafts'), { recursive: true });
@@ -150,8 +213,11 @@ it('skips a code that a comment at the end of the line names', async () => {
   expect(jsonOf(await lint(['comment.yaml', '-ojson']))).toMatchObject({ files: 1, findings: [] });
 });
 
-it('--fail-on=warning fails for a connection flag in a query file', async () => {
-  writeFileSync(join(dir, 'flag.etcdlist'), 'list pods --snapshot=snapshot.db.gz\n');
+it.each([
+  ['a connection flag', 'list pods --snapshot=snapshot.db.gz'],
+  ['KUBECONFIG', 'KUBECONFIG=staging.yaml kubectl get nodes'],
+])('--fail-on=warning fails for %s in a query file', async (_, query) => {
+  writeFileSync(join(dir, 'flag.etcdlist'), `${query}\n`);
   const { code, stdout } = await lint(['flag.etcdlist', '--fail-on=warning', '-ojson']);
   expect(code).toBe(exitCodes.failed);
   expect(JSON.parse(stdout)).toMatchObject({

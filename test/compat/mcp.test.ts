@@ -1,14 +1,15 @@
 /** Compares `mcp` with `contract.ts`. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '#common/cluster/bytes';
-import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { startSavedDemo } from '#test/backups/savedDemo';
 import { shopSnapshot } from '#test/backups/shopSnapshot';
 import { cli } from '#test/processes/cli';
 import { connectMcp, type McpSession } from '#test/processes/mcpClient';
+import { line as logLine } from '../unit/diagnosis/audit/log/support';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import { copySamples, expectCards } from './support';
@@ -77,6 +78,31 @@ it('mcp answers with isError without a cluster, and for a missing file', async (
   expect(await mcp.call('audit', { files: ['missing.jsonl'] })).toMatchObject({ isError: true });
 });
 
+it('audit of mcp counts the reads, and reports on a log that is cut off', async () => {
+  const log = Array.from({ length: 2000 }, (_, i) => `${logLine(String(i))}\n`).join('');
+  writeFileSync(join(dir, 'cut.jsonl.gz'), gzipSync(log).subarray(0, -500));
+  const mcp = await connectMcp(['mcp'], { cwd: dir });
+  onTestFinished(() => mcp.client.close());
+
+  const whole = await mcp.call('audit', { files: ['audit.jsonl'] });
+  expect(whole.json).toMatchObject({ reads: 2 });
+
+  const { isError, json } = await mcp.call('audit', { files: ['cut.jsonl.gz'] });
+  expect(isError).toBe(false);
+  expectShape(json, { callers: 'array', messages: ['string'] });
+});
+
+it('run_list of mcp has the namespaces of a snapshot in the order of the names', async () => {
+  const mcp = await connectMcp(['mcp', '--snapshot=history.db.gz'], { cwd: dir });
+  onTestFinished(() => mcp.client.close());
+  const { json } = await mcp.call('run_list', { resource: 'secrets' });
+  const helmRelease: unknown = expect.stringContaining('sh.helm.release');
+  expect(json).toMatchObject({
+    names: [helmRelease, helmRelease, helmRelease, expect.any(String)],
+    namespaces: ['billing', 'billing', 'billing', 'shop'],
+  });
+});
+
 it('explain of mcp gives the usual causes of a status', async () => {
   const mcp = await connectMcp(['mcp'], { cwd: dir });
   onTestFinished(() => mcp.client.close());
@@ -104,17 +130,18 @@ it('usage of mcp names the revision of a snapshot, and its most rewritten object
   ]);
 });
 
-it("run_list of mcp says what a list on etcd costs the user's API server", async () => {
-  const etcd = await startDemoEtcd();
-  onTestFinished(() => etcd.stop());
+it("run_list of mcp says what a list on etcd or its snapshot costs the user's API server", async () => {
+  const { put, sources } = await startSavedDemo();
   // This key shows that an API server uses the etcd.
-  etcd.store.put(utf8('/registry/ranges/servicenodeports'), utf8('{}'));
-  etcd.store.put(utf8('/registry/pods/shop/web'), utf8(JSON.stringify(pod('web', { app: 'web' }))));
-  const mcp = await connectMcp(['mcp', `--endpoints=${etcd.endpoint}`], { cwd: dir });
-  onTestFinished(() => mcp.client.close());
+  put('/registry/ranges/servicenodeports', '{}');
+  put('/registry/pods/shop/web', JSON.stringify(pod('web', { app: 'web' })));
 
-  const { json } = await mcp.call('run_list', { resource: 'pods', limit: 1 });
-  expectShape(json, { yourApiServer: 'string' });
+  for (const source of sources()) {
+    const mcp = await connectMcp(['mcp', source], { cwd: dir });
+    onTestFinished(() => mcp.client.close());
+    const { json } = await mcp.call('run_list', { resource: 'pods', limit: 1 });
+    expectShape(json, { yourApiServer: 'string' });
+  }
 });
 
 it('run_list of mcp says what the bytes of a list on a context are', async () => {

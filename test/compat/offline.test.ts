@@ -230,6 +230,47 @@ it('explain gives each kubectl get of a script its line, and says under which co
   const explained = jsonOf(await run(['explain', '-ojson', 'job.sh']));
   expectShape(explained, [{ line: 'number', answer: 'string' }]);
   expect(explained).toMatchObject(contract.script.answers);
+  expect(Object.keys((explained as object[]).at(-1)!).sort()).toEqual(['answer', 'line']);
+});
+
+it.each([
+  ['Makefile', ['status:', '\tkubectl get nodes'], 2],
+  ['runbook.md', ['# Status', '', '```sh', 'kubectl get nodes', '```'], 4],
+  [
+    'deploy.sh',
+    [
+      'kubectl apply -f - <<END',
+      'apiVersion: v1',
+      'kind: Namespace',
+      'metadata: {name: shop}',
+      'END',
+      'kubectl get nodes',
+    ],
+    6,
+  ],
+])('explain prints an array for the one kubectl get of %s', async (file, script, line) => {
+  writeFileSync(join(dir, file), `${script.join('\n')}\n`);
+  const explained = jsonOf(await run(['explain', '-ojson', file]));
+  expect(explained).toMatchObject([{ line, way: 'watchCache' }]);
+});
+
+it('explain reads a log line that has only a path', async () => {
+  const line = 'I0504 09:00:00.000000 1 sync.go:40] fetched /api/v1/nodes in 3s';
+  expectShape(jsonOf(await run(['explain', '-ojson', line])), contract.explanation);
+});
+
+it('explain has no size in its cost if the size of the objects is unknown', async () => {
+  const explained = jsonOf(await run(['explain', '-ojson', '--keys=3000', 'list events']));
+  expectShape(explained, { cost: { sent: { objects: 'object', json: 'missing' } } });
+});
+
+it('explain advises a watch for a list that etcd serves on every call', async () => {
+  const facts = ['--kubernetes-version=1.34', '--keys=30000', '--object-size=1kB'];
+  const result = await run(['explain', '-ojson', ...facts, 'kubectl get events -A']);
+  expect(jsonOf(result)).toHaveProperty(
+    'cheaper',
+    expect.arrayContaining([expect.objectContaining({ name: 'watch' })]),
+  );
 });
 
 it('explain prints one object for an argument with one command among other lines', async () => {
@@ -286,6 +327,9 @@ it.each([
   ["another program's command", 'helm list -A'],
   ['a number with a word that is no resource', '7 warnings'],
   ['a label alone', 'example.com/team=billing'],
+  ['a counted status', '12 Running'],
+  ["a Go file's name", 'api/v1/types.go'],
+  ['a label of Flux', 'kustomize.toolkit.fluxcd.io/name=apps'],
 ])('explain exits with 2 for %s', async (_, text) => {
   expect(await run(['explain', text])).toMatchObject({ code: exitCodes.usage, stdout: '' });
 });
@@ -297,11 +341,12 @@ it.each(contract.explainedErrors)(
     expectShape(explained, contract.errorExplanation);
     const errors: unknown = expect.arrayContaining([expect.objectContaining({ reason })]);
     expect(explained).toMatchObject({ basis, errors });
+    if (basis === 'stated') expect(explained).toMatchObject({ reason });
   },
 );
 
 it.each(contract.shortQueries)('explain of %j exits with 0', async (text) => {
-  expect(outcome(await run(['explain', text]))).toBe(0);
+  expectShape(jsonOf(await run(['explain', '-ojson', text])), each('string', 'answer way'));
 });
 
 it('explain reads two small counts of custom resources', async () => {
@@ -472,6 +517,8 @@ describe('usage --metrics', () => {
       databases: [{ sizeBytes: 7.9e9, inUseBytes: 1e9, quotaBytes: 8e9 }],
     });
     expectShape(usage.findings, contract.usageFindings);
+    expectShape(usage, contract.usageRemedies);
+    expectShape(usage, contract.health);
   });
 
   it.each([

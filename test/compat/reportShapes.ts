@@ -5,7 +5,7 @@ import { each, type Shape } from './shape';
 export const card = each('string', 'title severity basis');
 export const bases = ['stated', 'measured', 'guessed'];
 
-/** In `audit` and `overview`, if the input shows how the server did. */
+/** In `audit`, `overview` and `usage`, if the input shows how the server did. */
 export const health: Shape = { health: [each('string', 'status text')] };
 
 const judged = { ...each('string', 'server resource verdict meaning'), advice: 'array' };
@@ -148,6 +148,9 @@ export const usageByNamespace: Shape = { namespaces: [{ namespace: 'string', ...
 export const usageFindings: Shape = [
   { ...card, ...each('string', 'when nextStep'), figures: 'array' },
 ];
+
+/** What `usage` advises for a database that is nearly full. */
+export const usageRemedies: Shape = { remedies: [{ text: 'string', commands: 'array' }] };
 
 export const usageOfContext: Shape = {
   exact: 'boolean',

@@ -309,9 +309,10 @@ describe('a snapshot with history', () => {
 
   it('usage reads gzip, and names what takes up space without printing a value', async () => {
     const result = await run('usage', '--snapshot=history.db.gz', '-o', 'json');
-    const usage = jsonOf(result) as { largestObjects: object[] };
+    const usage = jsonOf(result) as { largestObjects: object[]; findings: unknown };
     const key = '/registry/configmaps/shop/stock';
     expectShape(usage, contract.usageWithHistory);
+    expectShape(usage.findings, contract.usageFindings);
     expect(usage.largestObjects[0]).toMatchObject({ key, bytes: 540 });
     expect(usage).toMatchObject({
       mostRewritten: [{ key, writes: 5, bytes: 2204, writer: 'counter', fields: ['data.shelf'] }],
@@ -614,6 +615,13 @@ describe.skipIf(process.platform === 'win32')('--context', () => {
   it('get exits with 1 when kubectl fails', async () => {
     const result = await through(['get', 'secrets', '-o', 'name'], 'echo Unauthorized >&2; exit 1');
     expect(result).toMatchObject({ code: exitCodes.failed, stdout: '' });
+  });
+
+  it('get exits with 1, and does not run a kubectl in a relative folder of PATH', async () => {
+    const calls = writeFakeKubectl(join(dir, 'tools'));
+    const env = { PATH: 'tools', KUBECONFIG: join(dir, 'missing-kubeconfig') };
+    const { code } = await cli.run(['get', 'secrets', '--context=prod'], { cwd: dir, env });
+    expect([code, calls()]).toEqual([exitCodes.failed, []]);
   });
 
   it('usage prints JSON with null for an unknown size', async () => {

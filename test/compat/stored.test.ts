@@ -402,6 +402,28 @@ describe('keys that are not UTF-8', () => {
   });
 });
 
+it.each([
+  ['one cluster', 1n, contract.exitCodes.done],
+  ['different clusters', 2n, contract.exitCodes.failed],
+])('doctor tells whether two endpoints are of %s', async (_, secondCluster, wanted) => {
+  const revisions = { createRevision: 2n, modRevision: 2n, version: 1n };
+  const pod = { key: utf8('/registry/pods/shop/web'), value: utf8('{}'), lease: 0n, ...revisions };
+
+  async function startMember(clusterId: bigint, memberId: bigint): Promise<string> {
+    const header = { clusterId, memberId, revision: 2n, raftTerm: 1n };
+    const etcd = await startFakeEtcd({
+      status: () => ({ header, version: '3.6.4', leader: 1n }),
+      range: () => ({ header, kvs: [pod], count: 1n }),
+    });
+    onTestFinished(() => etcd.stop());
+    return etcd.endpoint;
+  }
+
+  const endpoints = await Promise.all([startMember(1n, 1n), startMember(secondCluster, 2n)]);
+  const { code, stdout } = await cli.run(['doctor', `--endpoints=${endpoints.join()}`]);
+  expect(code, stdout).toBe(wanted);
+});
+
 describe('a user who may read only a prefix outside of the root', () => {
   async function run(...args: string[]) {
     const header = { clusterId: 1n, memberId: 1n, revision: 2n, raftTerm: 1n };
