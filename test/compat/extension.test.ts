@@ -21,16 +21,18 @@ import { readLastQuery } from '#client/panel/lastQuery';
 import { expandConnection } from '#client/settings/expand';
 import { checkSettings } from '#protocol/settings';
 import { openTerminal } from '#client/terminal/openTerminal';
+import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListRow } from '#protocol/model';
 import { chartContent } from '../../webview/panel/chart/chartContent';
 import { allColumns } from '#protocol/rows/columns';
 import { toCsv, rowsToJson, toNdjson, toReceipt } from '../../webview/panel/export/exporters';
 import { reservePort } from '#test/network/ports';
 import { figuresOf, figureTexts } from '../../webview/panel/run/pinnedRun';
-import { readSaved } from '../../webview/panel/savedState';
-import { initialState } from '../../webview/panel/state';
+import { planOfRun } from '../../webview/panel/run/runPlan';
+import { readSaved, savedState } from '../../webview/panel/savedState';
+import { initialState, reduce } from '../../webview/panel/state';
 import type { PanelState } from '../../webview/panel/panelState';
-import { freshRun } from '../../webview/panel/run/run';
+import { freshRun, pastRun } from '../../webview/panel/run/run';
 import { Store } from '../../webview/panel/store';
 import { connectNextPage } from '../../webview/panel/views/rows/nextPageKey';
 import { planText } from '#test/planText';
@@ -45,6 +47,7 @@ import kubeconfigStorage from './samples/storage-1.2.0.json';
 import passwordStorage from './samples/storage-1.3.0.json';
 import threeSourcesStorage from './samples/storage-1.4.0.json';
 import snapshotStorage from './samples/storage-1.5.0.json';
+import costStorage from './samples/storage-1.6.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
 import { tempFolder } from '#test/tempFolder';
@@ -321,7 +324,8 @@ async function restoreSources(
     | typeof kubeconfigStorage
     | typeof passwordStorage
     | typeof threeSourcesStorage
-    | typeof snapshotStorage,
+    | typeof snapshotStorage
+    | typeof costStorage,
   etcds: readonly object[] = [],
 ) {
   const { stamp } = globalState['etcdList.foundContexts'];
@@ -374,6 +378,7 @@ describe.each([
     'staging',
     [{ kind: 'snapshot', id: '/backups/backup.db' }],
   ],
+  ['1.6.0', costStorage, '127.0.0.1:42815', 'staging', []],
 ])(
   'data that %s stored after lists on an etcd with a password and on other sources',
   (_, stored, endpoint, context, opened) => {
@@ -407,6 +412,51 @@ describe.each([
     });
   },
 );
+
+// 1.6.0 listed 60 Pods and 60 Events of Kubernetes 1.34, of which every sixth matches. It had
+// `plane` as a connection to that cluster's etcd.
+describe('the history of 1.6.0', () => {
+  const entries = new History(remembered(costStorage.workspaceState)).entries();
+
+  it.each([
+    ['staging', 'pods', '5', '0 keys · by default → 5 Pods · 7.2 kB · 47 ms'],
+    ['staging', 'pods', '', '0 keys · by default → 10 Pods · 14.1 kB · 39 ms'],
+    ['staging', 'events', '2', '14 keys · 3 requests · worked out → 2 Events · 1.4 kB · 35 ms'],
+    // After Next page.
+    [
+      'staging',
+      'events',
+      '3',
+      '42 keys · 6 requests · worked out → 6 Events · 2 pages · 4.1 kB · 85 ms',
+    ],
+    // After Fetch all pages, without and with a selector.
+    [
+      'staging',
+      'events',
+      '25',
+      '60 keys · 3 requests · worked out → 60 Events · 3 pages · 38.2 kB · 107 ms',
+    ],
+    [
+      'staging',
+      'events',
+      '4',
+      '60 to 180 keys · estimated → 10 Events · 3 pages · 6.7 kB · 105 ms',
+    ],
+    // 1.6.0 only guessed that the watch cache served the later pages.
+    ['staging', 'pods', '4', 'keys unknown → 10 Pods · 3 pages · 14.4 kB · 74 ms'],
+    ['staging', 'pods', '3', 'keys unknown → 6 Pods · 2 pages · 8.7 kB · 106 ms'],
+    ['plane', 'pods', '5', '35 keys · 3 requests · 31.3 kB → 5 Pods · 63 ms'],
+    ['plane', 'events', '5', '35 keys · 3 requests · 13.0 kB → 5 Events · 66 ms'],
+    ['plane', 'pods', '4', '56 keys · 6 requests · 50.1 kB → 8 Pods · 110 ms'],
+    ['guarded', 'pods', '2', '254 keys · 7 requests · 63.5 kB → 2 Pods · 407 ms'],
+  ])('has the cost of the run on %s of %s with the limit "%s"', (name, resource, limit, plan) => {
+    const entry = entries.find(
+      ({ connection, query }) =>
+        connection === name && query.resource === resource && query.limit === limit,
+    );
+    expect(planText(pastRun(entry!))).toBe(plan);
+  });
+});
 
 describe("the state of the panel's tab", () => {
   const open = (state: unknown) =>
@@ -531,6 +581,42 @@ describe("the state of the panel's tab", () => {
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 40, 72].map((keys) => ({ keys })),
+    });
+  });
+
+  // The sample is from the same window as storage-1.6.0.json.
+  describe('of 1.6.0', () => {
+    const updated = open(panelStates['1.6.0']);
+
+    it.each([
+      ['the update', updated],
+      ['one more reload', open(JSON.parse(JSON.stringify(savedState(updated))))],
+    ])('has a run on a context and a pinned run on an etcd after %s', (_, { run, pinned }) => {
+      expect(planText(run!)).toBe('0 keys · by default → 5 Pods · 7.2 kB · 47 ms');
+      expect(planOfRun(run!).yours).toMatchObject({
+        version: '1.34',
+        lane: { work: { scanned: 60 } },
+      });
+      expect(figureTexts(pinned!)).toEqual(['3 requests', '35 keys', '31.3 kB']);
+
+      const pages = [5, 10, 20].map((keys) => ({ keys }));
+      expect(chartContent(run!, pinned)?.drawing).toMatchObject({ pages, pinned: pages });
+    });
+
+    it.each([
+      ['staging', updated.run],
+      ['production', null],
+    ])('keeps the run only for its own context, and always the pin: %s', (id, run) => {
+      const source = { kind: 'context', id };
+      const status = {
+        state: 'connected',
+        connectionNumber: 1,
+        name: id,
+        source,
+      } as ConnectionStatus;
+      const connected = reduce(updated, { type: 'status', status });
+      expect(connected.run).toBe(run);
+      expect(connected.pinned).toBe(updated.pinned);
     });
   });
 

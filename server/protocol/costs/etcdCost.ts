@@ -1,7 +1,7 @@
 /** What is worked out after a run: its cost plan, and on a context the pages that it would take from etcd. */
 import * as v from 'valibot';
 import { flag, listOf, record, type TypeOf } from '../messages/schema';
-import { CostPlan, isKnown } from './costPlan';
+import { CostPlan, isKnown, toFigure } from './costPlan';
 import { olderCostMembers, olderServer } from './olderCost';
 import { WorkedOut, type EtcdPages } from './served';
 import { ownRequestsText } from '../wording/workedOutText';
@@ -45,7 +45,8 @@ export function workedOutPlan(
   // The server's counters beat any figure that was worked out.
   if (isKnown(measured.yours?.lane)) return undefined;
 
-  const yours = olderServer(cost, joinEtcdPages(cost.lists));
+  const rows = toFigure(measured.got.rows ?? 0).likely;
+  const yours = olderServer(cost, joinEtcdPages(cost.lists), rows);
   return yours && { ...measured, yours };
 }
 

@@ -25,6 +25,8 @@ const Cluster = record({
 });
 
 export const olderCostMembers = {
+  /** Says who served the run, as in `Kubernetes 1.34 serves this list from etcd by default.` */
+  summary: optional(text()),
   /** etcd served the whole run. */
   isFromEtcd: optional(flag),
   /** The objects that the watch cache scanned, if it served the whole run. */
@@ -34,34 +36,70 @@ export const olderCostMembers = {
 };
 
 const OlderCost = record(olderCostMembers);
+type OlderCost = TypeOf<typeof OlderCost>;
 
-/** The user's API server by a stored run's figures. Undefined if it has none. `bars` are its etcd pages. */
+/** Doubling pages fetch at most this many keys for each one that the server evaluates. */
+const MAX_FETCHED_PER_EVALUATED = 3;
+
+/**
+ * The user's API server by a stored run's figures. Undefined if it has none. `bars` are the run's
+ * etcd pages, and `rows` is the number of objects that it returned.
+ */
 export function olderServer(
-  { cluster, scanned, isFromEtcd }: TypeOf<typeof OlderCost>,
+  cost: OlderCost,
   bars: EtcdPages | undefined,
+  rows: number,
 ): YourServer | undefined {
-  if (cluster) return clusterServer(cluster);
+  const lane = shownLane(cost, bars) ?? clusterLane(cost, bars, rows);
+  if (lane === undefined) return undefined;
 
-  const unnamed = { server: '', settings: 'defaults' } as const;
-  if (scanned !== undefined) return { ...unnamed, lane: laneOf({ keys: 0, scanned }) };
+  // The panel stored a placeholder for the server's name, so there only the summary has the version.
+  const { cluster: { server = '', basis = 'defaults' } = {}, summary = '' } = cost;
+  const version = /Kubernetes (\d+\.\d+)/.exec(`${server} ${summary}`)?.[1];
+  const hasVersion = version !== undefined && lane.is !== 'eitherOr';
+  return { server, ...(hasVersion && { version }), settings: basis, lane };
+}
+
+/** The figure that the panel showed first. After Next page, `cluster` lacks it. */
+function shownLane(
+  { scanned, isFromEtcd }: OlderCost,
+  bars: EtcdPages | undefined,
+): Lane | undefined {
+  if (scanned !== undefined) return laneOf({ keys: 0, scanned });
 
   const pages = isFromEtcd ? (bars?.pages ?? []) : [];
   if (pages.length === 0) return undefined;
 
   const keys = pages.reduce((sum, page) => sum + page.keys, 0);
-  return { ...unnamed, lane: laneOf({ keys, etcdRequests: pages.length }) };
+  return laneOf({ keys, etcdRequests: pages.length });
 }
 
-function clusterServer({ server, basis, cases }: TypeOf<typeof Cluster>): YourServer {
-  const lanes = cases.map(({ versions, work }) => ({ versions, lane: laneOf(work) }));
-  const [only, ...others] = lanes;
-  if (only === undefined || others.length > 0) {
-    const lane: Lane = { is: 'eitherOr', on: 'version', cases: lanes };
-    return { server, settings: basis, lane };
-  }
+function clusterLane(
+  { cluster }: OlderCost,
+  bars: EtcdPages | undefined,
+  rows: number,
+): Lane | undefined {
+  if (cluster === undefined) return undefined;
 
-  const version = /\d+\.\d+/.exec(server)?.[0];
-  return { server, ...(version !== undefined && { version }), settings: basis, lane: only.lane };
+  // For several pages with a selector, 1.6.0 took the matches to be evenly spread.
+  const isEstimated = bars?.pages.length === 0 && rows < bars.evaluated;
+  const cases = cluster.cases.map(({ versions, work }) => {
+    const lane = laneOf(work);
+    return { versions, lane: isEstimated ? asEstimate(lane, bars.evaluated) : lane };
+  });
+
+  const [only, ...others] = cases;
+  return only && others.length === 0 ? only.lane : { is: 'eitherOr', on: 'version', cases };
+}
+
+/** Gives a lane's keys the bounds that follow from the keys that the run `evaluated`. */
+function asEstimate(lane: KnownLane | UnknownLane, evaluated: number): KnownLane | UnknownLane {
+  if (lane.is !== 'exact' || lane.work.servedBy === 'cache') return lane;
+
+  const { servedBy, keys: likely } = lane.work;
+  const low = servedBy === 'etcd' ? evaluated : 0;
+  const high = MAX_FETCHED_PER_EVALUATED * evaluated;
+  return { is: 'about', work: { servedBy, keys: { likely, low, high } } };
 }
 
 function laneOf(stored: TypeOf<typeof Work>): KnownLane | UnknownLane {

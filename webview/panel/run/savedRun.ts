@@ -41,6 +41,7 @@ const KEPT_TEXTS: ReadonlySet<string> = new Set([
   'why',
   // Of a run that 1.6.0 stored. A placeholder for `basis` would make the whole run invalid.
   'basis',
+  'summary',
   'from',
   'to',
 ]);

@@ -1,6 +1,6 @@
 /** A run that 1.6.0 or earlier stored keeps the figures that it showed. */
 import * as v from 'valibot';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import { EtcdCost, workedOutPlan } from '#protocol/costs/etcdCost';
 
@@ -68,6 +68,60 @@ it('takes the keys from the bars only if etcd served the list', () => {
     work: { keys: 15, requests: 2 },
   });
   expect(serverOf({ lists })).toBeUndefined();
+});
+
+it('takes the keys from the bars if 1.6.0 has no others after Next page', () => {
+  const pages = [3, 6].map((keys) => ({ limit: keys, keys }));
+  const lists = [60, 52].map((keys) => ({ ownRequests: [], etcd: { keys, evaluated: 8, pages } }));
+
+  expect(serverOf({ lists, isFromEtcd: true, cluster: cluster({ scanned: 0 }) })).toMatchObject({
+    version: '1.32',
+    settings: 'flags',
+    lane: { is: 'exact', work: { keys: 18, requests: 4 } },
+  });
+});
+
+describe('a run of several pages', () => {
+  const laneAfter = (evaluated: number, work: object) => {
+    const lists = [{ ownRequests: [], etcd: { keys: evaluated, evaluated, pages: [] } }];
+    return serverOf({ lists, cluster: cluster(work) })?.lane;
+  };
+
+  it.each([
+    ['etcd', { keys: 68, scanned: 0 }, 60],
+    ['both', { keys: 68, scanned: 60 }, 0],
+  ])('has only an estimate if a selector dropped keys, served by %s', (servedBy, work, low) => {
+    const keys = { likely: 68, low, high: 180 };
+    expect(laneAfter(60, work)).toEqual({ is: 'about', work: { servedBy, keys } });
+  });
+
+  it('has exact keys if it returned every object', () => {
+    expect(laneAfter(5, { keys: 5 })).toMatchObject({ is: 'exact', work: { keys: 5 } });
+  });
+
+  it('has no keys if the watch cache served it', () => {
+    expect(laneAfter(60, { keys: 0 })).toMatchObject({ is: 'exact', work: { keys: 0 } });
+  });
+});
+
+it('has exact keys for one page with a selector', () => {
+  const etcd = { keys: 60, evaluated: 12, pages: [{ limit: 15, keys: 15 }] };
+  const stored = { lists: [{ ownRequests: [], etcd }], cluster: cluster({ keys: 15 }) };
+  expect(serverOf(stored)?.lane).toMatchObject({ is: 'exact', work: { keys: 15 } });
+});
+
+it.each([
+  ['Kubernetes 1.34 answers this list from its watch cache by default.', '1.34'],
+  ["By the server's counters, its watch cache answered this.", undefined],
+])('takes the version from the summary "%s"', (summary, version) => {
+  const unnamed = { ...cluster({ keys: 0 }), server: 'not kept' };
+  expect(serverOf({ summary, cluster: unnamed })?.version).toBe(version);
+});
+
+it('names no version beside the figures for several versions', () => {
+  const several = cluster({ keys: 45 }, { keys: 0 });
+  const server = 'Kubernetes 1.30 or later (from a Node)';
+  expect(serverOf({ cluster: { ...several, server } })).not.toHaveProperty('version');
 });
 
 it("leaves the server's counters in place", () => {
