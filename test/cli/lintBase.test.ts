@@ -160,6 +160,14 @@ describe('plain files', () => {
     expect(await lintChange(before, { 'app/a.yaml': OLD, 'argo.yaml': argo })).toMatchObject(QUIET);
   });
 
+  it("reports a change if only Argo CD gives the old Pods a selector's label", async () => {
+    const argo = `apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {source: {path: app, kustomize: {commonLabels: {team: clay}}}}\n`;
+    const old = workload('app: kiln, team: clay', { labels: 'app: kiln' });
+    const before = { 'app/a.yaml': old, 'argo.yaml': argo };
+    const { refused } = await lintChange(before, { 'app/a.yaml': NEW });
+    expect(refused).toEqual(['error app/a.yaml:6']);
+  });
+
   it('leaves the other findings as they are', async () => {
     const service =
       'apiVersion: v1\nkind: Service\nmetadata: {name: kiln}\nspec: {selector: {app: ovn}}\n';
