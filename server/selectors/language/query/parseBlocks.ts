@@ -43,11 +43,11 @@ interface Command extends Unparsed, Pick<ParsedQuery, 'changesTarget' | 'listEnd
   readonly end: number;
   /** It lists nothing and changes no target, as `set -eu` or a sentence. */
   readonly isOtherLine?: boolean;
-  /** Its list runs, and then its line changes the cluster or namespace. */
-  readonly endsWithSwitch?: boolean;
+  /** Its list runs, but this one of its lines changes the cluster or namespace. From 0. */
+  readonly switchLine?: number | undefined;
 }
 
-interface PlacedCommand extends Omit<Command, 'endsWithSwitch'>, Pick<ParsedQuery, 'stopReason'> {
+interface PlacedCommand extends Omit<Command, 'switchLine'>, Pick<ParsedQuery, 'stopReason'> {
   readonly start: number;
   /** From 0. */
   readonly line: number;
@@ -134,7 +134,7 @@ class CommandReader {
   private quotedTo = 0;
   /** The block's `curl` or log was no request, so it takes no lines but its own. */
   private isScript = false;
-  /** Set once a query's line has ended with a switch. */
+  /** Set once a query's lines have had a switch. */
   private stopReason: string | undefined;
   private readonly hereDocuments: HereDocuments;
 
@@ -174,11 +174,11 @@ class CommandReader {
 
       this.count++;
       this.readTo = command.end;
-      const { endsWithSwitch, ...read } = command;
+      const { switchLine, ...read } = command;
       const { stopReason } = this;
       const top = comments ?? line.start;
       commands.push({ ...read, start, line: number, top, ...(stopReason && { stopReason }) });
-      if (endsWithSwitch) this.stopReason ??= switchedAbove(number);
+      if (switchLine !== undefined) this.stopReason ??= switchedAbove(number + switchLine);
 
       // Like a comment, another line does not part a name from its query.
       if (!command.isOtherLine) comments = undefined;
@@ -221,7 +221,12 @@ class CommandReader {
       const shell = startsCommand(begin)
         ? text.slice(start, splitShell(text, start, limit).end)
         : '';
-      if (!changesTarget(shell)) return command;
+      if (!changesTarget(shell)) {
+        return {
+          ...command,
+          switchLine: findSwitchLine(text, start, Math.min(command.end, limit)),
+        };
+      }
     }
 
     const ownEnd = read?.end ?? command.end;
@@ -230,13 +235,17 @@ class CommandReader {
     if (changesTarget(text.slice(start, Math.min(scriptEnd, limit)))) {
       // A list runs before the switch behind its pipe.
       const isValid = read !== undefined && part === undefined && !hasErrors(read);
-      if (isValid) return { ...command, end, endsWithSwitch: true };
+      if (isValid) return { ...command, end, switchLine: 0 };
 
       const error = diagnostic('query', CHANGES_TARGET, line);
       return { ...unparsed(command.anchor, error), end, changesTarget: true };
     }
 
-    if (scriptEnd === ownEnd) return command;
+    if (scriptEnd === ownEnd) {
+      const hasOutput = command.end > ownEnd;
+      const switchLine = hasOutput ? findSwitchLine(text, start, Math.min(end, limit)) : undefined;
+      return { ...command, switchLine };
+    }
 
     const mark = diagnostic('no-effect', 'The lines of this here-document do not run.', line);
     return { ...command, diagnostics: [...(read ? [] : command.diagnostics), mark], end };
@@ -309,6 +318,16 @@ const isRequestLine = (text: string, start: number, limit: number): boolean =>
   parseRequest(text, start, limit) !== undefined;
 
 const hasErrors = ({ request }: ParsedRequestAndEnd): boolean => request.diagnostics.some(isError);
+
+/** Finds a switch among the lines that a pasted `curl` command or log has taken. Counts them from 0. */
+function findSwitchLine(text: string, start: number, end: number): number | undefined {
+  const index = [...linesBetween(text, start, end)].findIndex((span) => {
+    const line = text.slice(span.start, span.end).trim();
+    const isShell = !LOG_LINE.test(line) && !startsAddress(line);
+    return isShell && changesTarget(line);
+  });
+  return index < 0 ? undefined : index;
+}
 
 /** Reads a line that is no request. It counts as a query if it was meant to list something. */
 function noRequest(text: string, start: number, limit: number): Command {

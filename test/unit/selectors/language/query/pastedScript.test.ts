@@ -479,6 +479,34 @@ describe('a line that changes the target', () => {
   });
 });
 
+describe('the lines that a pasted curl or log takes', () => {
+  const CURL = 'curl https://h/api/v1/pods';
+  const LOG = 'I0102 10:00:00.000000 1 round_trippers.go:553] GET https://h/api/v1/pods 200 OK';
+  const stopOf = (block: string) => {
+    const [first, second] = open(`${block}\n###\n${NODES}`).queries();
+    expect(first?.request?.resource).toBe('pods');
+    return second?.stopReason?.split(' changes')[0];
+  };
+
+  it.each([
+    [`${CURL}\nkubectx prod`, 'Line 2'],
+    [`${CURL}\n\n  $ kubectl config use-context prod`, 'Line 3'],
+    [`${LOG}\nexport KUBECONFIG=prod.yaml`, 'Line 2'],
+    [`kubectl get pods -v=6\n${LOG}\nkubens shop`, 'Line 3'],
+  ])('stop the later blocks at a switch in %j', (block, line) => {
+    expect(stopOf(block)).toBe(line);
+  });
+
+  it.each([
+    `${CURL}\necho kubectx prod`,
+    `${CURL}\n# kubectx prod`,
+    `${CURL}\nkubectx --current`,
+    `${LOG}\nI0102 10:00:01.000000 1 main.go:1] hint: run kubectl config use-context prod`,
+  ])('stop nothing in %j', (block) => {
+    expect(stopOf(block)).toBeUndefined();
+  });
+});
+
 it('stops at a switch behind a curl, but not at one that an address mentions', () => {
   const rest = `https://h/api/v1/pods | grep -q web && kubectx prod\n###\n${NODES}`;
   expect(outline(`curl ${rest}`)).toEqual(['pods', 'stop']);
