@@ -36,6 +36,14 @@ async function lens(code: Workbench, title: string): Promise<void> {
   await link.click();
 }
 
+/** Under the pointer, VS Code draws a link again with another class, so a repeated click must find both. */
+async function followLink(code: Workbench, hasText: string | RegExp): Promise<void> {
+  await code.page
+    .locator('.detected-link, .detected-link-active', { hasText })
+    .first()
+    .click({ modifiers: ['Control'] });
+}
+
 async function cursorAt(code: Workbench, line: number): Promise<void> {
   await code.palette('View: Focus First Editor Group');
   await code.page.keyboard.press('Control+G');
@@ -93,20 +101,14 @@ describeVSCode(
 
     it('leads from a row of the results to its query', async () => {
       const code = workbench();
-      await code.page
-        .locator('.detected-link', { hasText: 'nodes' })
-        .first()
-        .click({ modifiers: ['Control'] });
+      await followLink(code, 'nodes');
       await code.statusBarItem(/^Ln 8, Col 1$/).waitFor();
       expect(await code.page.locator('.tab[data-resource-name="pods.etcdlist"]').count()).toBe(1);
     });
 
     it('leads from the most expensive query of the results to its explanation', async () => {
       const code = workbench();
-      await code.page
-        .locator('.detected-link', { hasText: /^Most/ })
-        .first()
-        .click({ modifiers: ['Control'] });
+      await followLink(code, /^Most/);
       const { frame } = await ListPanel.find(code);
       const tab = frame.getByRole('tabpanel', { name: 'Explain' });
       // The earlier explanation of this query had no run to take these keys from.
