@@ -82,8 +82,6 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.runAllQueries]: (argument) => queries.runAll(argument),
     [commands.explainQuery]: (argument) => queries.explain(argument),
     [commands.compareQuery]: (argument) => queries.compare(argument),
-    [commands.copyQueryAsKubectl]: (argument) => queries.copy(argument, 'kubectl'),
-    [commands.copyQueryAsEtcdctl]: (argument) => queries.copy(argument, 'etcdctl'),
     [commands.copyQueryAs]: (argument) => queries.copy(argument),
     [commands.openRun]: (entry) => {
       if (fits(HistoryEntry, entry)) panel.showPast(entry);

@@ -410,9 +410,7 @@ export class Connections {
   }
 
   private async noteUsed(source: SourceId): Promise<void> {
-    const { memory } = this.setup;
-    await memory.update(LAST_SOURCE_KEY, source);
-    if (source.kind === 'etcd') await memory.update(LAST_ETCD_KEY, source.id);
+    await this.setup.memory.update(LAST_SOURCE_KEY, source);
     this.noteSettings();
   }
 

@@ -144,16 +144,6 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     icon: 'git-compare',
     palette: `(${IN_QUERIES}) && ${NOT_ON_CONTEXT}`,
   },
-  copyQueryAsKubectl: {
-    title: 'Copy query as kubectl',
-    icon: 'copy',
-    palette: false,
-  },
-  copyQueryAsEtcdctl: {
-    title: 'Copy query as etcdctl',
-    icon: 'copy',
-    palette: false,
-  },
   copyQueryAs: {
     title: 'Copy query as…',
     icon: 'copy',

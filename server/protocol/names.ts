@@ -23,8 +23,6 @@ export const commands = {
   runAllQueries: 'etcdList.runAllQueries',
   explainQuery: 'etcdList.explainQuery',
   compareQuery: 'etcdList.compareQuery',
-  copyQueryAsKubectl: 'etcdList.copyQueryAsKubectl',
-  copyQueryAsEtcdctl: 'etcdList.copyQueryAsEtcdctl',
   copyQueryAs: 'etcdList.copyQueryAs',
   openStoredObject: 'etcdList.openStoredObject',
   revealValues: 'etcdList.revealValues',

@@ -563,7 +563,7 @@ export const vscodeCommands = words(`
   listResources inspectToken connect connectDemo disconnect probe statusMenu toggleRangeStream
   forgetPasswords showLog openTerminal openKubectlTerminal
   runQuery runQueryToEnd runQueryBeside runAllQueries
-  explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
+  explainQuery compareQuery copyQueryAs revealValues
   showHistory showDeleted showRecovery openChange followLink
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
   editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored

@@ -96,9 +96,6 @@ describe('package.json', () => {
       // Rows of "Connect…" and of "Analyze API server metrics…".
       commands.listContext,
       commands.showMetrics,
-      // Rows of "Copy query as…".
-      commands.copyQueryAsKubectl,
-      commands.copyQueryAsEtcdctl,
       // A click on the status bar item, a code action, a lens, a link or a row runs these.
       commands.statusMenu,
       commands.copySelector,
