@@ -83,10 +83,10 @@ describe('explain', () => {
     expect((await explain(auditLog(9000))).stdout).toContain('9,000');
   });
 
-  it.each(['--output=json', '--keys=1000'])('prices a piped log with %s', async (flag) => {
-    const { stdout, stderr } = await explain(auditLog(20), flag);
-    expect(stdout).toBe((await explain(auditLog(1), flag)).stdout);
-    expect(stderr).toContain('run etcd-list audit -');
+  it('gives a piped log to audit, also for JSON', async () => {
+    const { stdout, stderr } = await explain(auditLog(20), '--output=json');
+    expect(JSON.parse(stdout)).toMatchObject({ requests: 20 });
+    expect(stderr).toContain('so this runs: etcd-list audit - --output=json');
   });
 
   it.each([
