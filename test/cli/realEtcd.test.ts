@@ -160,7 +160,6 @@ describe.skipIf(etcdMissing('3.6'))('TLS and users', () => {
     const files: Record<string, Buffer> = {
       marked: Buffer.from('\ufeffreader-pw'),
       utf16: Buffer.from('\ufeffreader-pw\r\n', 'utf16le'),
-      unmarked: Buffer.from('reader-pw\r\n', 'utf16le'),
       oldMac: Buffer.from('reader-pw\r'),
       blankLine: Buffer.from('reader-pw\r\n\r\n  \n'),
     };

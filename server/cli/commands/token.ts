@@ -18,7 +18,7 @@ import { describeStandIn, describeTokenOnEtcd } from '#engine/lists/targets/toke
 import type { TokenPlan } from '../args/plan';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';
-import { readText, STDIN } from '../files/readText';
+import { readTextFile, STDIN } from '../files/readText';
 import { handOver, type TokenDocument } from '../reports/handOver';
 import type { ConnectionPlan } from '../args/connection';
 
@@ -43,7 +43,7 @@ export async function runToken(plan: TokenPlan, context: Context): Promise<ExitC
  * damaged.
  */
 async function extractToken(given: string, context: Context): Promise<string> {
-  const text = given === STDIN ? (await readText(STDIN, context)).trim() : given;
+  const text = given === STDIN ? (await readTextFile(STDIN, context)).trim() : given;
   const { token, place } = pastedToken(text);
 
   // A JSON Web Token is a credential, so the note below must not print it.

@@ -1,6 +1,6 @@
 /** Reads the text of a file or of standard input. */
 import { addAbortSignal } from 'node:stream';
-import { decodedText, decodeText, encodingOf, whyNotText } from '#common/files/decodedText';
+import { decodedText, decodeText, whyNotText } from '#common/files/decodedText';
 import { readAtMost, readPieces, readSmallFile } from '#common/files/smallFile';
 import { cellText } from '#common/text/escape';
 import { unpackGzip } from '#common/archives/unpackGzip';
@@ -32,14 +32,13 @@ export class UnreadableFileError extends Error {
 export async function readText(
   path: string,
   { stdin, signal }: Pick<Context, 'stdin' | 'signal'>,
-  findEncoding: (bytes: Uint8Array) => string = encodingOf,
 ): Promise<string> {
   try {
     const bytes =
       path === STDIN
         ? await readAtMost(addAbortSignal(signal, stdin), MAX_TEXT_BYTES)
         : await readSmallFile(path, { signal, pipes: true, largest: MAX_TEXT_BYTES });
-    return decodeText(bytes, findEncoding(bytes));
+    return decodeText(bytes);
   } catch (error) {
     signal.throwIfAborted();
     throw new UnreadableFileError(path, whyUnreadable(error, MAX_TEXT_BYTES), { cause: error });
@@ -59,7 +58,7 @@ export function streamText(
 }
 
 /** Reads a file or standard input. Throws `CliError` if it is unreadable or not text. */
-export async function readQueryFile(file: string, context: Context): Promise<string> {
+export async function readTextFile(file: string, context: Context): Promise<string> {
   try {
     const text = await readText(file, context);
     const why = whyNotText(text);

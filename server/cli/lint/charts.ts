@@ -1,6 +1,7 @@
 /** `lint --helm`: checks the charts of the given files, several at a time. */
 import { availableParallelism } from 'node:os';
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
+import pLimit from 'p-limit';
 import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
 import { isBelow } from '#common/files/localPath';
 import { atOrigins } from '#selectors/helm/atOrigins';
@@ -20,7 +21,7 @@ import type { LintPlan } from '../args/lint';
 import type { Context } from '../context';
 import { StoppedError, usageError } from '../exit';
 import { interruptible } from '../terminal/interruptible';
-import { readText, shownName, STDIN, UnreadableFileError } from '../files/readText';
+import { readTextFile, shownName, STDIN, UnreadableFileError } from '../files/readText';
 import { findFiles, reportedBelow } from './files';
 import type { LintedChart } from './report';
 
@@ -66,7 +67,6 @@ export async function lintCharts(
     );
   const charts = await findCharts(plan.paths, folders, setups);
   const requests = new Map<string, ChartRequest>();
-  const waiting = [...charts];
   const templates = new Map<string, CheckedTemplate>();
   const ofContext = await contextNamespace(plan, context);
   const request = { helm, env, set: plan.set, analyze, signal };
@@ -76,37 +76,37 @@ export async function lintCharts(
   const mayMove = (from: string, to: string): boolean =>
     reported.some((each) => isBelow(each, to)) &&
     [from, to].every((path) => setups.of(path) !== 'excluded');
-  const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [chart, linted] = next;
-      const setup = setups.chart(chart);
-      const shared = await Promise.all(
-        (setup?.values ?? []).map((path) => readValues(path, context)),
-      );
-      const ofChart = {
-        ...request,
-        chart,
-        root: rootOf(chart, folders),
-        // The last values win.
-        values: [...shared, ...values],
-        release: {
-          name: plan.release ?? setup?.release.name,
-          namespace: plan.namespace ?? setup?.release.namespace ?? ofContext,
-        },
-      };
-      requests.set(chart, ofChart);
-      const checked = await checkRelease(ofChart);
-      if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
+  const lintChart = async (chart: string, linted: LintedChart): Promise<void> => {
+    const setup = setups.chart(chart);
+    const shared = await Promise.all(
+      (setup?.values ?? []).map((path) => readValues(path, context)),
+    );
+    const ofChart = {
+      ...request,
+      chart,
+      root: rootOf(chart, folders),
+      // The last values win.
+      values: [...shared, ...values],
+      release: {
+        name: plan.release ?? setup?.release.name,
+        namespace: plan.namespace ?? setup?.release.namespace ?? ofContext,
+      },
+    };
+    requests.set(chart, ofChart);
+    const checked = await checkRelease(ofChart);
+    if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
 
-      charts.set(chart, { ...linted, failure: checked.failure ?? null });
-      for (const [path, each] of atOrigins(checked.templates, mayMove)) templates.set(path, each);
-    }
+    charts.set(chart, { ...linted, failure: checked.failure ?? null });
+    for (const [path, each] of atOrigins(checked.templates, mayMove)) templates.set(path, each);
   };
 
-  const length = Math.min(availableParallelism() + 1, MAX_PARALLEL);
+  const concurrency = Math.min(availableParallelism() + 1, MAX_PARALLEL);
+  const limit = pLimit({ concurrency, rejectOnClear: true });
+  const jobs = [...charts].map(([chart, linted]) => limit(lintChart, chart, linted));
+  Promise.all(jobs).catch(() => limit.clearQueue());
 
-  // After Ctrl-C, each must still remove its folder.
-  for (const ended of await Promise.allSettled(Array.from({ length }, work))) {
+  // After Ctrl-C, each running job must still remove its folder.
+  for (const ended of await Promise.allSettled(jobs)) {
     if (ended.status === 'rejected') throw ended.reason;
   }
 
@@ -158,9 +158,7 @@ function helmOf(env: Context['env'], folders: readonly string[]): string {
 }
 
 async function readValues(path: string, context: Context): Promise<ValuesFile> {
-  const text = await readText(path, context).catch((error: unknown) => {
-    throw error instanceof UnreadableFileError ? usageError(error.message) : error;
-  });
+  const text = await readTextFile(path, context);
   return { name: shownName(path), text, path: path === STDIN ? undefined : resolve(path) };
 }
 

@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodeText, markedEncodingOf } from '#common/files/decodedText';
+import { decodeText } from '#common/files/decodedText';
 import { manifestFiles, readAtOnce, type UnreadableFolder } from '#common/files/manifestFiles';
 import { MAX_FILE_BYTES } from '#common/files/smallFile';
 import type { Context } from '../context';
@@ -60,11 +60,11 @@ export function unreadable({ folder, error }: UnreadableFolder): UnreadableFileE
   return new UnreadableFileError(folder, whyUnreadable(error, MAX_TEXT_BYTES), { cause: error });
 }
 
-/** Reads a manifest's text. Rejects like `readText`. kubectl refuses UTF-16 without a mark, so that is not decoded. */
+/** Reads a manifest's text. Rejects like `readText`. */
 export async function readManifest(path: string, context: Context): Promise<string> {
   // Lets Node.js handle signals.
   await nextTurn();
   const bytes = path === STDIN ? undefined : readAtOnce(path, MAX_FILE_BYTES);
-  if (bytes === undefined) return readText(path, context, markedEncodingOf);
-  return decodeText(bytes, markedEncodingOf(bytes));
+  if (bytes === undefined) return readText(path, context);
+  return decodeText(bytes);
 }

@@ -1,6 +1,7 @@
 /** Checks the files of a `lint` run, or else the objects of its cluster. */
 import { dirname, join, relative, resolve } from 'node:path';
 import { checkFile, withComments } from '#selectors/checks/checkFile';
+import { isUnmarkedUtf16 } from '#common/files/decodedText';
 import { coverSelectors, foundByParents, type CoveredSelector } from '#selectors/checks/coverage';
 import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
 import { isBelow } from '#common/files/localPath';
@@ -308,10 +309,8 @@ const NOWHERE = { start: 0, end: 0 };
 const isUnchecked = ({ code }: Diagnostic): boolean => code === 'not-checked';
 
 function binaryFile(text: string, isNamed: boolean): Diagnostic {
-  const isUtf16 = /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(text);
-
   // A file that the user named is meant as a manifest. In a folder, it may be anything.
-  return isUtf16 && isNamed
+  return isNamed && isUnmarkedUtf16(text)
     ? diagnostic('syntax', 'Save this file as UTF-8: it is UTF-16 without its mark.', NOWHERE)
     : diagnostic('not-checked', 'Not checked: this is a binary file.', NOWHERE);
 }

@@ -1,7 +1,6 @@
 /** The connection to etcd that the flags describe. */
-import { isUtf8 } from 'node:buffer';
 import type { NoneLeft } from '#common/collections/noneLeft';
-import { decodeText, encodingOf, toPlainUtf8 } from '#common/files/decodedText';
+import { decodeText, toPlainUtf8 } from '#common/files/decodedText';
 import { silentLog, type Log } from '#common/process/log';
 import { MAX_FILE_BYTES } from '#common/files/smallFile';
 import { cellText } from '#common/text/escape';
@@ -152,11 +151,12 @@ async function authConfig(plan: ConnectionPlan, context: Context) {
   return { username: plan.user, password: await readPassword(plan, plan.user, context) };
 }
 
-/** Decodes a password file. Editors and shells may use other encodings than UTF-8, or end it with a blank line. */
-function decodePassword(bytes: Uint8Array): string {
-  // Hardly any password in a Windows code page is valid UTF-8.
-  const isCodePage = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes);
-  const text = isCodePage ? decodeText(bytes, 'windows-1252') : decodeText(bytes);
+/** Decodes a password file, which an editor or a shell may have ended with a blank line. */
+function decodePassword(bytes: Uint8Array, file: string): string {
+  const text = decodeText(bytes);
+  if (/[\0\ufffd]/.test(text)) {
+    throw usageError(`--password-file ${cellText(file)} is not UTF-8: save it as UTF-8`);
+  }
 
   // Cut at the first line break of the trailing white space. Spaces before it are the password's.
   let end = text.length;
@@ -171,7 +171,7 @@ function decodePassword(bytes: Uint8Array): string {
 async function readPassword(plan: ConnectionPlan, user: string, context: Context): Promise<string> {
   if (plan.passwordFile !== undefined) {
     const bytes = await readFlagFile('--password-file', plan.passwordFile, context);
-    const password = decodePassword(bytes);
+    const password = decodePassword(bytes, plan.passwordFile);
     if (password !== '') return password;
 
     throw usageError(

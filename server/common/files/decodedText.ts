@@ -1,4 +1,4 @@
-/** The one decoder for text from files, pipes and standard input: UTF-8 and UTF-16. */
+/** The one decoder for text from files, pipes and standard input: UTF-8, or UTF-16 with a byte order mark. */
 import { isAscii } from 'node:buffer';
 import { StringDecoder } from 'node:string_decoder';
 import { TextDecoder } from 'node:util';
@@ -7,21 +7,14 @@ import { latin1 } from '../cluster/bytes';
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /** The encoding that the byte order mark names, or UTF-8 without one. */
-export function markedEncodingOf([first, second]: Uint8Array): Encoding {
+export function encodingOf([first, second]: Uint8Array): Encoding {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** Detects the encoding, even UTF-16 without a mark: its first character has a NUL byte. */
-export function encodingOf(bytes: Uint8Array): Encoding {
-  const [first = 0, second] = bytes;
-  if (second === undefined || (first === 0) === (second === 0)) return markedEncodingOf(bytes);
-  return first === 0 ? 'utf-16be' : 'utf-16le';
-}
-
 /** Decodes a file's bytes, without the byte order mark. Invalid byte sequences become U+FFFD. */
-export function decodeText(bytes: Uint8Array, encoding: string = encodingOf(bytes)): string {
-  return new TextDecoder(encoding).decode(bytes);
+export function decodeText(bytes: Uint8Array): string {
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 
 /** The bytes 1f 8b 08 after `decodeText`. */
@@ -30,9 +23,16 @@ const SAMPLE_LENGTH = 1024;
 /** Compressed data has twice this share of control characters. */
 const MAX_CONTROL_SHARE = 0.05;
 
+export const UNMARKED_UTF16 = 'is UTF-16 without a byte order mark. Save it as UTF-8';
+
+/** Whether every second character at the start of a decoded text is NUL. Only error messages may ask. */
+export const isUnmarkedUtf16 = (decoded: string): boolean =>
+  /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(decoded);
+
 /** Says why the result of `decodeText` is not text, such as `is a binary file, not text`. Undefined for text. */
 export function whyNotText(decoded: string): string | undefined {
   if (decoded.startsWith(GZIP_START)) return 'is a gzip file. Unpack it with gunzip first';
+  if (isUnmarkedUtf16(decoded)) return UNMARKED_UTF16;
 
   const sample = decoded.slice(0, SAMPLE_LENGTH);
   const controls = sample.match(/(?!\s)\p{Cc}/gu)?.length ?? 0;
@@ -82,7 +82,7 @@ export async function* decodedText(pieces: AsyncIterable<Uint8Array>): AsyncGene
     const bytes: Uint8Array = head.length === 0 ? piece : Buffer.concat([head, piece]);
     head = new Uint8Array();
 
-    // It takes two bytes to detect the encoding.
+    // The byte order mark of UTF-16 has two bytes.
     if (decode === undefined && bytes.length < 2) {
       head = Uint8Array.from(bytes);
       continue;

@@ -1,6 +1,7 @@
 /** Certificates and keys as Node.js takes them. Does not load gRPC. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { PeerCertificate, SecureContext } from 'node:tls';
+import { isUnmarkedUtf16, UNMARKED_UTF16 } from '#common/files/decodedText';
 import type { NoneLeft } from '#common/collections/noneLeft';
 import { ConnectionConfigError } from './configError';
 import { errorText } from './errors';
@@ -85,11 +86,8 @@ function pem(bytes: Uint8Array, part: keyof typeof certificates): Buffer {
 
   // Node ignores a root certificate it cannot read, and would then say that the server is untrusted.
   if (!text.includes('-----BEGIN CERTIFICATE-----')) {
-    throw new ConnectionConfigError(
-      `The ${certificates[part]} is not a PEM certificate.`,
-      undefined,
-      part,
-    );
+    const why = isUnmarkedUtf16(text.toString()) ? UNMARKED_UTF16 : 'is not a PEM certificate';
+    throw new ConnectionConfigError(`The ${certificates[part]} ${why}.`, undefined, part);
   }
 
   return text;
@@ -130,6 +128,10 @@ function keyProblem(
       error,
       'passphrase',
     );
+  }
+
+  if (isUnmarkedUtf16(Buffer.from(key).toString())) {
+    return new ConnectionConfigError(`The client key ${UNMARKED_UTF16}.`, error, 'key');
   }
 
   return new ConnectionConfigError(

@@ -2,6 +2,7 @@
  * Reads a text of metrics in pieces and keeps only those that it has a role for, so memory does
  * not grow with the text. Invalid lines are reported by number and skipped.
  */
+import { isUnmarkedUtf16, UNMARKED_UTF16 } from '#common/files/decodedText';
 import { maskMessage } from '#common/secrets/maskSecrets';
 import { withoutBold } from '#common/input/typography';
 import { ScrapeError } from './errors';
@@ -155,6 +156,7 @@ export class ScrapeReader {
       throw new ScrapeError('it is compressed: unpack it first');
     }
 
+    if (isUnmarkedUtf16(text)) throw new ScrapeError(`it ${UNMARKED_UTF16}`);
     if (text.includes('\0')) throw new ScrapeError('it is not text: it contains NUL bytes');
 
     if (this.format === undefined) this.detectFormat(this.withoutNoise(this.beginning + text));

@@ -14,7 +14,7 @@ import { CHART_LIMITS, ChartError, type ChartRequest } from './model';
 import { parseValues, valueAt } from './switches';
 import { TEMPLATE } from './template';
 import { normalizeLineBreaks } from '#selectors/language/yaml/templates';
-import { decodeText, markedEncodingOf } from '#common/files/decodedText';
+import { decodeText } from '#common/files/decodedText';
 
 /**
  * Helm loads whatever a schema's `$ref` names, also from the network. It would apply a .helmignore to
@@ -284,8 +284,7 @@ export class ChartFiles {
 }
 
 /** Decodes a file the way `lint` does, so that the offsets agree. */
-const sourceText = (bytes: Buffer): string =>
-  normalizeLineBreaks(decodeText(bytes, markedEncodingOf(bytes)));
+const sourceText = (bytes: Buffer): string => normalizeLineBreaks(decodeText(bytes));
 
 function textOf(item: unknown, key: string): string {
   const value = valueAt(item, key);

@@ -1,4 +1,6 @@
 /** The command line and the language server read the same encodings from every file. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { connectionPlan } from '#cli/args/connection';
@@ -8,6 +10,8 @@ import { loadEncryption } from '#cli/sources/session';
 import { utf8 } from '#common/cluster/bytes';
 import { connectionFromPath } from '#engine/sources/import/fromPath';
 import * as languageServer from '#lsp/connections/connectionConfig';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
 import { etcdManifest } from '../engine/sources/import/manifests';
 import { keptContext } from './support';
 
@@ -23,8 +27,6 @@ describe.each<[string, (text: string) => Buffer]>([
   ['UTF-8 with a mark', (text) => Buffer.from(`\ufeff${text}`)],
   ['UTF-16 LE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
   ['UTF-16 BE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ['UTF-16 LE without a mark', (text) => Buffer.from(text, 'utf16le')],
-  ['UTF-16 BE without a mark', (text) => Buffer.from(text, 'utf16le').swap16()],
 ])('%s', (_, encode) => {
   const fileWith = (text: string) => () => Promise.resolve(encode(text));
   const contextWith = (text: string) =>
@@ -77,4 +79,43 @@ describe.each<[string, (text: string) => Buffer]>([
     );
     expect(config.tls).toMatchObject(files);
   });
+});
+
+describe.each<[string, (text: string) => Buffer]>([
+  ['little', (text) => Buffer.from(text, 'utf16le')],
+  ['big', (text) => Buffer.from(text, 'utf16le').swap16()],
+])('%s-endian UTF-16 without a byte order mark', (_, encode) => {
+  const etcd = 'get pods --endpoints https://127.0.0.1:1';
+
+  it.each([
+    ['explain FILE', 'kubectl get pods -A'],
+    ['run FILE --snapshot samples/shop.db', 'kubectl get pods -A'],
+    ['metrics FILE', 'apiserver_storage_objects{resource="pods"} 3'],
+    ['audit FILE', '{"kind":"Event","verb":"list","requestURI":"/api/v1/pods"}'],
+    ['token decode -', 'eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6MSwic3RhcnQiOiJhIn0'],
+    ['get secrets --snapshot samples/shop.db --encryption-config FILE', ENCRYPTION],
+    [`${etcd} --cacert FILE`, PEM],
+    [`${etcd} --cert CERTIFICATE --key FILE`, PEM],
+    ['get pods --kubeconfig FILE', 'kind: Config\ncurrent-context: a'],
+  ])('makes "%s" fail, and name the cause', async (command, text) => {
+    const folder = tempFolder({ 'client.crt': PEM });
+    const file = join(folder, 'input.txt');
+    writeFileSync(file, encode(`${text}\n`));
+    const paths: Record<string, string> = { FILE: file, CERTIFICATE: join(folder, 'client.crt') };
+    const args = command.split(' ').map((word) => paths[word] ?? word);
+
+    const { code, stderr } = await runCommand(args, { input: encode(text), env: { PATH: '' } });
+
+    expect(stderr).toMatch(/UTF-16 with(out)? a byte order mark/);
+    expect(code).not.toBe(0);
+  });
+});
+
+it.each([
+  ['UTF-16 without a byte order mark', Buffer.from('secret', 'utf16le')],
+  ['a Windows code page', Buffer.from('pässword', 'latin1')],
+])('refuses a password file in %s', async (_, bytes) => {
+  const plan = connectionPlan({ user: 'ann', passwordFile: 'a' }, {});
+  const { context } = keptContext({ readFile: () => Promise.resolve(bytes) });
+  await expect(connectionConfig(plan, context)).rejects.toThrow('--password-file a is not UTF-8');
 });

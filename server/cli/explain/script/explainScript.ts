@@ -15,7 +15,7 @@ import { readScript, type ScriptPlace } from '#selectors/language/script/scriptG
 import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import type { ExplainPlan } from '../../args/explain';
 import type { Context } from '../../context';
-import { readQueryFile, STDIN } from '../../files/readText';
+import { readTextFile, STDIN } from '../../files/readText';
 import type { ClusterInputs } from '../../reports/clusterInputs';
 import { readContextNamespace } from '../../run/queryContext';
 import { interruptible } from '../../terminal/interruptible';
@@ -54,7 +54,7 @@ export async function explainScript(
   const text =
     subject.kind === 'text'
       ? subject.text
-      : await readQueryFile(subject.kind === 'file' ? subject.file : STDIN, context);
+      : await readTextFile(subject.kind === 'file' ? subject.file : STDIN, context);
   const namespace =
     plan.namespace ?? (connection.context && (await readContextNamespace(await inputs.source())));
   const reader = new RequestReader({ namespace, root: connection.root }, context);

@@ -10,7 +10,6 @@ import { readText } from './readDocuments';
 export const UNKNOWN_CONTENT = 'kind: [\n{{ end }}\n';
 
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
-/** Its first byte makes the rest look like UTF-16. */
 const GIT_CRYPT_HEADER = '\0GITCRYPT\0';
 const SAMPLE_BYTES = 4096;
 

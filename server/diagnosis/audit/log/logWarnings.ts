@@ -63,7 +63,8 @@ const SENTENCES: Readonly<
     `counted ${counted(count, 'event')} without a time such as 2026-03-04T08:02:04Z`,
   'gcloud-yaml': (count) =>
     `skipped ${counted(count, 'entry', 'entries')} in YAML; add --format=json to "gcloud logging read"`,
-  'binary-file': () => 'skipped, because it is not text, gzip, tar or zip',
+  'binary-file': () =>
+    'skipped, because it is not gzip, tar, zip, UTF-8, or UTF-16 with a byte order mark',
   'no-requests': () => 'skipped, because it has no requests and no log line with a known reason',
 };
 

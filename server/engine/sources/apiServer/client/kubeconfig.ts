@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import * as v from 'valibot';
-import { decodeText } from '#common/files/decodedText';
+import { decodeText, isUnmarkedUtf16, UNMARKED_UTF16 } from '#common/files/decodedText';
 import { kubeFolderPaths } from '#common/files/kubeFolder';
 import { readSmallFile } from '#common/files/smallFile';
 import { cellText } from '#common/text/escape';
@@ -127,6 +127,8 @@ async function readKubeconfigFile(
     return file;
   } catch (error) {
     signal.throwIfAborted();
+
+    if (isUnmarkedUtf16(text)) throw new NeedsKubectlError(`${cellText(path)} ${UNMARKED_UTF16}`);
 
     // The parser's message may quote a secret.
     const isSyntax = error instanceof YamlDataError && error.kind === 'syntax';

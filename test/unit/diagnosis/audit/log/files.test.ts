@@ -64,7 +64,7 @@ describe('a packed log', async () => {
       expect(warnings(report)).toEqual([
         'cut.gz: the gzip file is cut off, so the requests after the cut are missing',
         'bad.gz: the gzip file is damaged, so its requests may be wrong or missing',
-        'db: skipped, because it is not text, gzip, tar or zip',
+        'db: skipped, because it is not gzip, tar, zip, UTF-8, or UTF-16 with a byte order mark',
       ]);
     }
   });
