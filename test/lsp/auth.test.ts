@@ -164,41 +164,44 @@ describe.skipIf(etcdMissing('3.6'))('auth token', () => {
   });
   afterAll(() => etcd.stop());
 
-  it('is renewed when it expires during a list, and no rows are lost', async () => {
-    const proxy = await startRecordingProxy(etcd.endpoint);
+  /** Runs a list of one Pod per request. `change` ends before etcd gets each of these requests. */
+  async function listWithChanges(requests: readonly number[], change: () => Promise<void>) {
+    let ranges: number | undefined;
+    const proxy = await startRecordingProxy(etcd.endpoint, async (path) => {
+      if (ranges === undefined || !path.endsWith('/Range')) return;
+      ranges += 1;
+      if (requests.includes(ranges)) await change();
+    });
     server.after(() => proxy.close());
     const client = await server.start();
     await connectAs(client, { ...etcd, endpoint: proxy.endpoint }, 'reader', 'battery');
     client.events.splice(0);
     proxy.clear();
-    const running = list(client, { limit: '1', readMode: 'pages' }, { follow: true });
-    // Setting a password, even the same one, invalidates the user's tokens.
-    for (const rows of [1, 50, 100]) {
-      await expect.poll(() => rowsOf(client).length).toBeGreaterThanOrEqual(rows);
-      await etcd.writer.changePassword('reader', 'battery');
-    }
-    const done = await running;
-    expect(proxy.methods()).toContain('Authenticate');
+    ranges = 0;
+    const done = await list(client, { limit: '1', readMode: 'pages' }, { follow: true });
+    return { proxy, done, rows: rowsOf(client) };
+  }
+
+  it('is renewed when it expires during a list, and no rows are lost', async () => {
+    // Setting a password, even the same one, invalidates the user's tokens. A call renews its token
+    // only once, so no two changes may meet the same call.
+    const { proxy, done, rows } = await listWithChanges([10, 50, 100], () =>
+      etcd.writer.changePassword('reader', 'battery'),
+    );
+    expect(proxy.methods().filter((method) => method === 'Authenticate')).toHaveLength(3);
     expect(
       proxy.calls.filter(({ method, status }) => method === 'Range' && status !== 0),
     ).not.toEqual([]);
     expect(done.failure).toBeUndefined();
     expect(done.total).toMatchObject({ returned: pods, requests: pods });
-    expect(new Set(rowsOf(client).map(({ key }) => key)).size).toBe(pods);
+    expect(new Set(rows.map(({ key }) => key)).size).toBe(pods);
   });
 
   it('fails the list but keeps its rows when the password changes during it', async () => {
-    const proxy = await startRecordingProxy(etcd.endpoint);
-    server.after(() => proxy.close());
-    const client = await server.start();
-    await connectAs(client, { ...etcd, endpoint: proxy.endpoint }, 'reader', 'battery');
-    client.events.splice(0);
-    const running = list(client, { limit: '1', readMode: 'pages' }, { follow: true });
-    await expect.poll(() => rowsOf(client).length).toBeGreaterThan(0);
-    await changePassword(etcd);
-    const done = await running;
+    const { proxy, done, rows } = await listWithChanges([10], () => changePassword(etcd));
     expect(done.failure).toEqual(wrongPassword(proxy.endpoint));
-    expect(done.total.returned).toBe(rowsOf(client).length);
+    expect(rows).not.toEqual([]);
+    expect(done.total.returned).toBe(rows.length);
     expect(done.total.returned).toBeLessThan(pods);
   });
 });

@@ -98,7 +98,7 @@ async function expectSmallReads(etcd: RunningEtcd, resource: string, large: stri
   };
   const typed = query({ resource, namespace: '', labelSelector: 'version=9' });
   const reads: [name: string, maxMb: number, read: () => Promise<unknown>][] = [
-    ['connecting', 15, () => connectTo(client, etcd.endpoint)],
+    ['connecting', 5, () => connectTo(client, etcd.endpoint)],
     ['the status bar', 15, () => client.request('etcdList/probe', null)],
     ['the tree', 30, () => client.request('etcdList/storedResources', null)],
     ['completing a resource', 30, () => client.request('etcdList/resources', null)],
@@ -116,6 +116,9 @@ async function expectSmallReads(etcd: RunningEtcd, resource: string, large: stri
     // The first 100 values, in one reply. The list that the user asked for reads them all.
     ['sizing a list without a limit', 115, () => client.request('etcdList/measure', typed)],
   ];
+
+  // Writing the last objects to disk allocates as much as they weigh, which would count for connecting.
+  await etcd.writer.flush();
   for (const [name, maxMb, read] of reads) {
     const before = await allocatedMb(etcd);
     await read();

@@ -120,6 +120,11 @@ export class EtcdWriter {
     return revisions.reduce((a, b) => (a > b ? a : b));
   }
 
+  /** Makes etcd write its pending batch to disk now, and not up to 100 ms later. A hash begins with that. */
+  async flush(): Promise<void> {
+    await this.client.maintenance.hash();
+  }
+
   /** Drops history below `revision`, and waits until etcd has finished. */
   async compact(revision: bigint): Promise<void> {
     await this.client.kv.compact({ revision: revision.toString(), physical: true });

@@ -155,9 +155,13 @@ function forward(
 
 /**
  * Starts a recording proxy in front of an etcd (`host:port`, without TLS). It forwards every call
- * unchanged, with one server connection per client connection and end-to-end flow control.
+ * unchanged, with one server connection per client connection and end-to-end flow control. Each call
+ * waits for `beforeCall`, which gets its path.
  */
-export async function startRecordingProxy(target: string): Promise<RecordingProxy> {
+export async function startRecordingProxy(
+  target: string,
+  beforeCall?: (path: string) => Promise<void>,
+): Promise<RecordingProxy> {
   const calls: Recording[] = [];
   const everPaths = new Set<string>();
   const server = createServer({ maxSessionMemory: 1000 });
@@ -177,9 +181,15 @@ export async function startRecordingProxy(target: string): Promise<RecordingProx
       front.close();
     });
     front.on('stream', (stream, headers) => {
-      everPaths.add(headers[':path'] ?? '');
-      if (back.closed || back.destroyed) stream.close(constants.NGHTTP2_REFUSED_STREAM);
-      else calls.push(forward(stream, headers, back));
+      const path = headers[':path'] ?? '';
+      const pass = (): void => {
+        if (back.closed || back.destroyed) stream.close(constants.NGHTTP2_REFUSED_STREAM);
+        else calls.push(forward(stream, headers, back));
+      };
+
+      everPaths.add(path);
+      if (beforeCall) void beforeCall(path).then(pass);
+      else pass();
     });
   });
   server.listen(0, '127.0.0.1');
