@@ -8,7 +8,7 @@ import { asSentence } from '#common/text/sentences';
 import { MAX_LEVEL_ENTRIES, type KeyLevel, type StoredResource } from '#protocol/messages/explorer';
 import { defaultQuery, type ListQuery } from '#protocol/model';
 import type { QueryToExplain } from '#protocol/queries/queryToExplain';
-import { coverageText, nameErrors, SPLIT_NAME } from '#protocol/connections/members';
+import { coverageText, nameErrors } from '#protocol/connections/members';
 import { sameSource, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { DEMO, type KnownSource } from '../connections/knownSource';
@@ -140,7 +140,6 @@ function unlisted(sources: readonly KnownSource[], status: ConnectionStatus): Kn
 function openState({
   members,
   coverage,
-  split,
   unreachable,
   damage,
   kubernetesVersion,
@@ -152,7 +151,7 @@ function openState({
   if (damage !== undefined) return { description: 'damaged', hasWarning: true };
   if (kubernetesVersion) return { description: `Kubernetes ${plainText(kubernetesVersion)}` };
 
-  const errors = split ? SPLIT_NAME : nameErrors(members);
+  const errors = nameErrors(members);
   if (errors !== '') return { description: errors, hasWarning: true };
 
   const versions = new Set(members.flatMap(({ version }) => version || []));

@@ -4,13 +4,7 @@ import { truncate } from '#common/text/escape';
 import { asSentence, upperFirst } from '#common/text/sentences';
 import { timeOfDay } from '#common/text/time';
 import { commands } from '#protocol/names';
-import {
-  coverageText,
-  describeMixedStreams,
-  nameErrors,
-  SPLIT_NAME,
-  splitText,
-} from '#protocol/connections/members';
+import { coverageText, describeMixedStreams, nameErrors } from '#protocol/connections/members';
 import type {
   ConnectionStatus,
   MemberInfo,
@@ -119,7 +113,7 @@ function stateText(status: Connected): StateText {
   if (probing) return { icon: '$(loading~spin) ', short: 'checking', long: 'checking' };
   if (unreachable) return { icon: '$(warning) ', short: 'unreachable', long: 'unreachable' };
 
-  const errors = status.split ? SPLIT_NAME : nameErrors(status.members);
+  const errors = nameErrors(status.members);
   if (errors !== '') return { icon: '$(warning) ', short: errors, long: errors };
 
   const mixed = mixedAnswer(status);
@@ -177,9 +171,9 @@ function memberText({ version, problem, errors }: MemberInfo): string {
   return errors ? `${name}; it reports: ${errors.join(', ')}` : name;
 }
 
-/** Says whether the members are of one cluster, what a missing leader means, and which members we did not read. */
-function memberSentences({ members, coverage, split }: Connected): string[] {
-  const sentences = split ? [upperFirst(splitText(split))] : [];
+/** Says what a missing leader means, and which members we did not read. */
+function memberSentences({ members, coverage }: Connected): string[] {
+  const sentences: string[] = [];
   if (members.some(({ errors }) => errors?.includes(NO_LEADER))) {
     sentences.push(
       `A member without a leader has lost its quorum, or is cut off: ${CHECK_QUORUM}. Refresh asks again.`,

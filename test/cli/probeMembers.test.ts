@@ -51,7 +51,7 @@ const rowsOf = (table: string): string[][] =>
 const countRevisions = (table: string): number => new Set(rowsOf(table).map((row) => row[2])).size;
 
 describe.skipIf(isMissing)('probe', () => {
-  it('warns of a member that was restored from an older snapshot', async () => {
+  it('fails for a member that was restored from an older snapshot', async () => {
     const { dir, members, identity, probe } = await startMembers();
     const { writer, url } = members[0]!;
     await writer.put('/registry/a', '1');
@@ -66,7 +66,7 @@ describe.skipIf(isMissing)('probe', () => {
     });
     await Promise.all(members.map((member) => member.restart()));
     const { code, stdout, stderr } = await probe();
-    expect([code, countRevisions(stdout)]).toEqual([0, 2]);
+    expect([code, countRevisions(stdout)]).toEqual([1, 2]);
     expect(stderr).toContain('warning: the members hold different data');
     // The member applied the first write twice.
     expect(stderr).toContain(`4 on ${members[2]!.endpoint}`);

@@ -328,18 +328,14 @@ describe.skipIf(isMissing)('three members', () => {
       }
       const probe = await terminal(cluster, asked, 'probe');
       expect(probe.stderr).toMatch(/^warning: the endpoints belong to different clusters/m);
+      expect(probe.code).toBe(1);
     }
     const all = [own, leader, stranger];
     const json = await terminal(cluster, all, 'overview', '-o', 'json');
     expect(JSON.parse(json.stdout)).toMatchObject({ status: 'trouble' });
     expect((await terminal(cluster, all, 'doctor')).code).toBe(1);
-    expect((await terminal(cluster, all, ...GET)).stdout).toContain(KEY);
-
-    const client = await editor(cluster, all);
-    expect(shown(client)).toMatchObject({ sideBar: 'different clusters', hasWarning: true });
-    expect(shown(client).statusBar).toBe('$(warning) etcd prod · different clusters');
-    expect(shown(client).tooltip).toContain(`${stranger.endpoint} to `);
-    expect((await listInEditor(client)).total.returned).toBe(1);
+    expect(await terminal(cluster, all, ...GET)).toMatchObject({ code: 1, stdout: '' });
+    await expect(editor(cluster, all)).rejects.toThrow(`${stranger.endpoint} to `);
   });
 
   it('with a learner, count and advise only the others', async () => {

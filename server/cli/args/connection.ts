@@ -324,6 +324,8 @@ export interface ConnectionPlan extends Readonly<Record<PlanOption, unknown>> {
   readonly snapshot: string | undefined;
   /** Read what is left of a damaged snapshot. Undefined if the command has no flag for it. */
   readonly skipsDamage?: boolean | undefined;
+  /** The command reports endpoints of different clusters itself. All others refuse them. */
+  readonly explainsSplit?: boolean;
   readonly root: string;
   readonly encryptionConfig: string | undefined;
   readonly serializable: boolean;

@@ -27,7 +27,7 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
   let isReady = false;
   const shown = <R extends OverviewReading>(read: R): R =>
     anonymize ? anonymizeReading(read) : read;
-  const read = await withSource(connection, context, (source) =>
+  const read = await withSource({ ...connection, explainsSplit: true }, context, (source) =>
     readOverview(source, {
       name: plan.isDemo ? 'the demo cluster' : sourceName(source, connection),
       // A file can be read whole without loading an etcd.

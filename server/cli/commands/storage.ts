@@ -9,8 +9,6 @@ import { indentedJson } from '#engine/kube/print/json';
 import { keyText } from '#engine/kube/print/keyText';
 import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
 import { discoverPrefixes, type FoundPrefixes } from '#engine/lists/targets/discover';
-import { splitText } from '#protocol/connections/members';
-import { compareClusters, readStatuses } from '#engine/sources/clusterMembers';
 import { MIXED_REVISIONS } from '#protocol/reports/etcdUsage';
 import {
   countStorage,
@@ -42,11 +40,6 @@ export async function printStorage(
   const { notes, rows, signal } = context;
   const { reader, root, encryption, snapshot } = requireEtcd(source);
   if (!skipsQuestion && !(await confirmFullRead('--storage', reader, context))) return;
-
-  const statuses =
-    reader.endpoints.length > 1 ? await readStatuses(reader, reader.endpoints, signal) : [];
-  const split = await compareClusters(reader, statuses, signal);
-  if (split) warn(context, splitText(split));
 
   const counting = new CountingReader(reader);
   const [etcd, { cost }] = [new PinnedReader(counting), counting];

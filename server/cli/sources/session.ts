@@ -9,13 +9,15 @@ import { Encryption } from '#engine/kube/encryption/encryption';
 import type { ListEngine } from '#engine/lists/prepare';
 import { showWarningsOnce } from '#engine/notices/serverWarnings';
 import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { compareEndpoints } from '#engine/sources/clusterMembers';
 import { openSource, type ContextAddress, type SourceAddress } from '#engine/sources/openSource';
 import type { EtcdAccess, Source } from '#engine/sources/source';
 import type { FeatureGates } from '#engine/store/interfaces';
+import { splitText } from '#protocol/connections/members';
 import { contextLabel } from '../args/contextFlags';
 import { connectionConfig, readFlagFile } from './connectionConfig';
 import { atOnce, warn, type Context } from '../context';
-import { usageError } from '../exit';
+import { failure, usageError } from '../exit';
 import { interruptible, interruptibleSteps } from '../terminal/interruptible';
 import { withMetricsFile } from '../receipts/ownMetricsFile';
 import { reportHealth, withSkipAdvice } from './snapshotReport';
@@ -32,10 +34,23 @@ export async function openPlannedSource(
     const source = await openSource(address, { clock: context.clock });
     context.notes.clearStatus();
     if (source.snapshot) reportHealth(connection.snapshot ?? '', source.snapshot, context);
+    if (!connection.explainsSplit) await requireOneCluster(source, context);
     return source;
   } catch (error) {
     context.notes.clearStatus();
     throw await withSkipAdvice(error, connection);
+  }
+}
+
+/** Closes the source and throws `CliError` if its endpoints belong to different clusters. */
+async function requireOneCluster(source: Source, { signal }: Context): Promise<void> {
+  const reader = source.etcd?.reader;
+  try {
+    const split = reader && (await compareEndpoints(reader, reader.endpoints, signal));
+    if (split) throw failure(splitText(split));
+  } catch (error) {
+    source.close();
+    throw error;
   }
 }
 

@@ -1,8 +1,7 @@
 /** The state of all endpoints of a connection. Nothing else decides that etcd is unreachable. */
 import type { EtcdReader, Member } from '#engine/etcd/interfaces';
 import { matchMembers } from '#engine/sources/clusterMembers';
-import { findCoverage, findSplit, type MemberCoverage } from '#protocol/connections/members';
-import type { EndpointCluster } from '#protocol/reports/etcdUsage';
+import { findCoverage, type MemberCoverage } from '#protocol/connections/members';
 import type { MemberInfo, Outage, OutageCause } from '#protocol/connections/status';
 import { EndpointMonitor, type EndpointCheck, type EndpointMonitorParts } from './endpointMonitor';
 import { cancelled, unlessAborted } from '../failures';
@@ -55,15 +54,6 @@ export class ConnectionMonitor {
       return memberId === undefined || problem !== '' ? [] : [{ endpoint, memberId }];
     });
     return findCoverage(matchMembers(cluster, read), this.endpoints.size - read.length);
-  }
-
-  /** The endpoints that answer, if they belong to different clusters. */
-  get split(): EndpointCluster[] | undefined {
-    const read = this.all.flatMap(({ identity, member: { endpoint, problem } }) => {
-      const clusterId = identity?.clusterId?.toString(16);
-      return clusterId === undefined || problem !== '' ? [] : [{ endpoint, clusterId }];
-    });
-    return findSplit(read);
   }
 
   /** The outage of the last endpoint to go down; undefined while any is up. */

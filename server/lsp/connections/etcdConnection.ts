@@ -1,17 +1,19 @@
 /** An open etcd: whether it answers, is still the same one, and has RangeStream. */
 import { NO_LEADER } from '#common/text/quorum';
+import { asSentence } from '#common/text/sentences';
 import { utf8 } from '#common/cluster/bytes';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { Member } from '#engine/etcd/interfaces';
-import { listMembers, MEMBER_NOTE_MS } from '#engine/sources/clusterMembers';
+import { compareEndpoints, listMembers, MEMBER_NOTE_MS } from '#engine/sources/clusterMembers';
 import { probeRangeStream, type RangeStreamProbe } from '#engine/etcd/probe';
 import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
+import { splitText } from '#protocol/connections/members';
 import type { ProbeCause, RangeStreamAnswer, Replacement } from '#protocol/connections/status';
 import type { EtcdSource } from '#engine/sources/etcdSource';
 import type { EtcdAccess } from '#engine/sources/source';
 import type { Access, NamedConnection } from './accessFlags';
 import { ConnectionMonitor } from './connectionMonitor';
-import { cancelled } from '../failures';
+import { badRequest, cancelled } from '../failures';
 import { OpenConnection, type ConnectionParts, type ConnectionHealth } from './openConnection';
 
 export interface EtcdConnectionParts extends ConnectionParts<EtcdSource> {
@@ -74,16 +76,15 @@ export class EtcdConnection extends OpenConnection {
   }
 
   protected health(gate: boolean): ConnectionHealth {
-    const { members, outage, split } = this.monitor;
+    const { members, outage } = this.monitor;
     const { replaced } = this.parts;
     const { probeCause } = this;
-    const coverage = split ? undefined : this.monitor.findCoverage(this.cluster);
+    const coverage = this.monitor.findCoverage(this.cluster);
     return {
       endpoints: this.etcd.reader.endpoints,
       probing: this.probes > 0 || (this.isStale && outage === undefined),
       members,
       ...(coverage && { coverage }),
-      ...(split && { split }),
       ...(outage && { unreachable: outage }),
       ...(replaced && { replaced }),
       rangeStream: gate ? this.shownRangeStream() : { answer: 'gateOff' },
@@ -109,7 +110,7 @@ export class EtcdConnection extends OpenConnection {
     return { answer: 'supported', retryAt: Math.round(this.clock.now() + wait) };
   }
 
-  /** Rejects if no endpoint answers, or if etcd requires a user and the connection has none. */
+  /** Rejects if no endpoint answers, if they are of different clusters, or if etcd requires a user and the connection has none. */
   async requireAnswer(signal: AbortSignal): Promise<void> {
     const results = await this.monitor.checkAll('probe', signal);
     const first = results[0]?.failure;
@@ -121,11 +122,20 @@ export class EtcdConnection extends OpenConnection {
     for (const { readFailure } of results) {
       if (isEtcdError(readFailure, 'userEmpty')) throw readFailure;
     }
+
+    await this.requireOneCluster(signal);
+  }
+
+  private async requireOneCluster(signal: AbortSignal): Promise<void> {
+    const answering = this.monitor.members.filter(({ problem }) => problem === '');
+    const endpoints = answering.map(({ endpoint }) => endpoint);
+    const split = await compareEndpoints(this.etcd.reader, endpoints, signal);
+    if (split) throw badRequest(asSentence(splitText(split)));
   }
 
   /**
    * Asks for the versions, unless `requireAnswer` just did, the members and RangeStream. A failure becomes part
-   * of the status. Rejects when it is cancelled or the connection closed.
+   * of the status. Rejects when it is cancelled, the connection closed, or a reconnection finds different clusters.
    */
   async probe(signal: AbortSignal, cause: Exclude<ProbeCause, 'list'>): Promise<void> {
     const combined = AbortSignal.any([signal, this.closed]);
@@ -133,6 +143,9 @@ export class EtcdConnection extends OpenConnection {
     this.onChange();
     try {
       if (cause !== 'connect') await this.monitor.checkAll('probe', combined);
+
+      // Another etcd has answered, perhaps at only one of the endpoints.
+      if (cause === 'reconnect') await this.requireOneCluster(combined);
       await Promise.all([this.probeStream(combined, cause), this.readMembers(combined)]);
     } finally {
       this.probes -= 1;

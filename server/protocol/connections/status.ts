@@ -1,6 +1,5 @@
 /** The state of the connection, as the language server reports it. */
 import type { Failure } from '../messages/failure';
-import type { EndpointCluster } from '../reports/etcdUsage';
 import type { MemberCoverage } from './members';
 import type { Cannot, SourceId } from './sources';
 
@@ -73,8 +72,6 @@ export type ConnectionStatus =
       readonly members: readonly MemberInfo[];
       /** Set if the cluster has members that we do not read. */
       readonly coverage?: MemberCoverage;
-      /** Set if the endpoints belong to different clusters. */
-      readonly split?: readonly EndpointCluster[];
       readonly rangeStream: RangeStreamAnswer;
       /** If `rangeStream` is not etcd's own answer: a sentence that says how we know. */
       readonly rangeStreamEvidence?: string;

@@ -79,7 +79,8 @@ function planNode(i: number): SeedNode {
   const zone = `eu-west-1${'abc'.charAt(i % 3)}`;
   return {
     name: `node-${zone}-${String(i).padStart(4, '0')}`,
-    ip: `10.0.${Math.floor(i / 250)}.${(i % 250) + 2}`,
+    // 240.0.0.0/4 is reserved, so a program that calls the demo's addresses reaches nobody.
+    ip: `240.0.${Math.floor(i / 250)}.${(i % 250) + 2}`,
     zone,
   };
 }

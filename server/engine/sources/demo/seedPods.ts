@@ -131,7 +131,7 @@ export function encodePod(
 ): Uint8Array {
   const { workload, node } = pod;
   const started = workload.created + random.below(newest - workload.created);
-  const ip = `10.${128 + random.below(64)}.${random.below(256)}.${1 + random.below(254)}`;
+  const ip = `240.${1 + random.below(9)}.${random.below(256)}.${1 + random.below(254)}`;
   const meta = {
     name: pod.name,
     generateName: `${workload.name}-${workload.hash}-`,

@@ -69,8 +69,8 @@ export function service(
   selector = workload.labels,
 ): DemoObject {
   const { namespace, name } = workload;
-  const ip = `172.20.${random.below(256)}.${1 + random.below(254)}`;
-  const ips = [ip, `fd00:20::${random.hex(4)}`] as const;
+  const ip = `240.20.${random.below(256)}.${1 + random.below(254)}`;
+  const ips = [ip, `3fff:20::${random.hex(4)}`] as const;
   const annotations: Annotations = [
     ...releaseOf(workload),
     ['prometheus.io/path', '/metrics'],

@@ -54,7 +54,9 @@ it('is unreachable only when the last of several endpoints is down', async () =>
 it('shows the RangeStream support of the member that takes over from one that is down', async () => {
   const older = await startDemoEtcd({ rangeStream: false });
   server.after(() => older.stop());
-  const proxy = await proxyTo((await demo('a')).endpoint);
+  // Demo etcds share their IDs, so only equal revisions let them pass for one cluster.
+  older.store.put(Buffer.from('/registry/namespaces/kube-system'), Buffer.from('a'));
+  const proxy = await proxyTo((await demo('a', 0)).endpoint);
   const { client, first } = await connected([proxy.endpoint, older.endpoint]);
   expect(first.rangeStream).toEqual({ answer: 'supported' });
   await takeDown(proxy);

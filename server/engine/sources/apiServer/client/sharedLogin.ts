@@ -13,6 +13,7 @@ import {
 import type { KubectlOptions } from './kubectl';
 import { logIn, sameCredentials, type Login } from './login';
 import { isAtTerminal, LoginWait, waitsForUser, type LoginAudience } from './loginWait';
+import { isServiceAccountToken } from './podKubeconfig';
 
 /** A plugin's bad login is not repeated sooner, so the requests of one command ask the user once. */
 const LOGIN_PAUSE_MS = 3000;
@@ -37,7 +38,7 @@ export class SharedLogin {
   private readonly deadlines = new Set<Deadline>();
   /** Whether the latest plugin has printed a message, such as a device code. */
   private hasMessage = false;
-  /** The kubeconfig last named another cluster or user, whose token may now be in our token file. */
+  /** The kubeconfig last named another cluster or user, so the old settings must not serve. */
   private isOutdated = false;
   /** The user cancelled a login, and none has succeeded since. */
   private wasCancelled = false;
@@ -134,19 +135,31 @@ export class SharedLogin {
     return Boolean(this.settings.user.exec) && this.options.clock.monotonic() < this.pausedUntil;
   }
 
+  /** Reads the kubeconfig again. Returns false if a file is missing, so that the old settings serve. */
+  private async updateSettings(options: KubectlOptions): Promise<boolean> {
+    try {
+      this.settings = await this.readSettings(options);
+      this.isOutdated = false;
+      return true;
+    } catch (error) {
+      const lacksToken = this.settings.user.tokenFile !== '' && this.previous === undefined;
+      if (error instanceof KubeconfigGoneError && !this.isOutdated && !lacksToken) return false;
+
+      this.isOutdated ||= error instanceof KubeconfigChangedError;
+      throw error;
+    }
+  }
+
   /** Reads the kubeconfig again, and logs in. Keeps the old login until the new one has arrived. */
   private async renew({ options }: StartedPrograms): Promise<Login> {
     const { canPrompt, lendTerminal, showLogin, clock } = this.options;
     this.failure = undefined;
     this.hasMessage = false;
-    this.settings = await this.readSettings(options).catch((error: unknown) => {
-      // While a file is missing, the old settings serve, unless it last named another cluster or user.
-      if (error instanceof KubeconfigGoneError && !this.isOutdated) return this.settings;
+    const isConfirmed = await this.updateSettings(options);
 
-      this.isOutdated ||= error instanceof KubeconfigChangedError;
-      throw error;
-    });
-    this.isOutdated = false;
+    // Without the kubeconfig, we cannot tell whose token its token file now holds.
+    const mayReadToken = isConfirmed || isServiceAccountToken(this.settings.user.tokenFile);
+    const keptToken = mayReadToken ? undefined : this.previous?.token;
     const wait: LoginWait = new LoginWait(showLogin, () => {
       if (this.options.limitsLogin === true) return;
 
@@ -162,7 +175,7 @@ export class SharedLogin {
     if (this.waitsForLogin) for (const deadline of this.deadlines) deadline.pause();
     try {
       const loginOptions = { ...wait.watch(options), canPrompt, lendTerminal, clock };
-      const login = await logIn(this.settings, loginOptions);
+      const login = await logIn(this.settings, loginOptions, keptToken);
       options.signal.throwIfAborted();
       this.close();
       this.wasCancelled = false;

@@ -45,6 +45,19 @@ describe('the seeded cluster', () => {
     expect(await of(7)).not.toBe(await of(8));
   });
 
+  it.each(['pods/', 'minions/', 'services/specs/'])(
+    'has only reserved addresses in %s',
+    async (prefix) => {
+      const store = new MvccStore();
+      await seedCluster(store, { pods: 300, seed: 7 });
+      const text = rows(store, prefix).map(({ value }) => Buffer.from(value).toString('latin1'));
+      const networks = [...text.join().matchAll(/(\d{1,3})(?:\.\d{1,3}){3}/g)].map(
+        ([, first]) => first,
+      );
+      expect(new Set(networks)).toEqual(new Set(['240']));
+    },
+  );
+
   it('yields while it is seeded, so that it can be stopped', async () => {
     const stop = new AbortController();
     const store = new MvccStore();

@@ -978,16 +978,38 @@ describe('over TLS', () => {
       ['the file is empty', (file) => writeFileSync(file, '')],
       ['the file is half written', (file) => writeFileSync(file, 'contexts: [')],
       ["only the authority's file is missing", () => undefined],
-    ])('logs in with its last settings if %s, but starts no new client', async (_, edit) => {
-      write('.kube/token', 'old');
-      const { file } = await start({ tokenFile: 'token' });
-      const client = connectTo('prod', options());
-      await expect(text(client.get('/api'))).rejects.toMatchObject({ status: 401 });
+    ])('keeps its last token while %s, and starts no new client', async (_, edit) => {
       write('.kube/token', 'new');
+      const { file, sent } = await start({ tokenFile: 'token' });
+      const clock = manualClock();
+      const client = connectTo('prod', options({ clock }));
+      const get = () => text(client.get('/api'));
+      await get();
+      const saved = [file, join(home, '.kube/ca')].map(
+        (path) => [path, readFileSync(path)] as const,
+      );
+      write('.kube/token', 'other');
       rmSync(join(home, '.kube/ca'));
       edit(file);
-      expect(await text(client.get('/api'))).toBe('ok');
+      clock.ms += 60_000;
+      expect(await get()).toBe('ok');
+      expect(sent()).toEqual(['Bearer new', 'Bearer new']);
       await expect(open({ pinned: client.pinned })()).rejects.toThrow(KubeconfigChangedError);
+
+      for (const [path, content] of saved) writeFileSync(path, content);
+      clock.ms += 60_000;
+      await expect(get()).rejects.toMatchObject({ status: 401 });
+      expect(sent().at(-1)).toBe('Bearer other');
+    });
+
+    it("renews the token of a Pod's service account while the file is missing", async () => {
+      const path = 'var/run/secrets/kubernetes.io/serviceaccount/token';
+      const { file } = await start({ tokenFile: write(path, 'old') });
+      const get = open();
+      await expect(get()).rejects.toMatchObject({ status: 401 });
+      write(path, 'new');
+      rmSync(file);
+      expect(await get()).toBe('ok');
     });
 
     const pem = (...paths: string[]) => paths.map((path) => readFileSync(path, 'utf8')).join('');
