@@ -14,6 +14,7 @@ import {
 } from './changes';
 import type { Episode } from './episodes';
 import { LEASES, type CountedRow, type Period, type Traffic } from './model';
+import { Places } from './places';
 import { datesOf, rowsWithin, timeBefore, widened } from './periods';
 import { countOf, isHalfOrMore, wasServed } from './rows';
 import { AFFECTED, FEW_REQUESTS, REACTION_MS, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
@@ -67,6 +68,8 @@ export interface ControllerWork extends RateChange {
   readonly trigger: Traffic | undefined;
   /** The trigger of `trigger`, if that is a controller's work too. Otherwise `trigger` itself. */
   readonly rootTrigger: Traffic | undefined;
+  /** The requests that were served in the namespaces of `trigger`; 0 if the input cannot tell them from the others. */
+  readonly served: number;
 }
 
 export class Controllers {
@@ -104,19 +107,22 @@ export class Controllers {
     const writers = loop
       ? []
       : this.clientWrites.filter((each) => mayTrigger(each) && !isRuledOut(each));
+    const hasTrigger = changes.length > 0 && (writers.length > 0 || firstWriter !== undefined);
+    const places = new Places(hasTrigger ? this.input.namespacesDuring : undefined, episode);
     const credited = changes.map((change) => {
-      const trigger = this.chooseTrigger(change, writers, episode);
+      const trigger = this.chooseTrigger(change, writers, episode, places);
       if (trigger !== undefined) {
-        const extraShare = change.extraShare * namespaceOverlap(change.traffic, trigger);
-        return { ...change, trigger, extraShare };
+        const extraShare = change.extraShare * places.overlap(change.traffic, trigger);
+        return { ...change, trigger, extraShare, served: places.countServed(change, trigger) };
       }
 
       // Without a client's write, the other components react to the one that began.
       const reacts =
         firstWriter !== undefined &&
         change.traffic.sender !== firstWriter.sender &&
-        namespaceOverlap(change.traffic, firstWriter) > 0;
-      return { ...change, trigger: reacts ? firstWriter : undefined };
+        places.overlap(change.traffic, firstWriter) > 0;
+      if (!reacts) return { ...change, trigger: undefined, served: 0 };
+      return { ...change, trigger: firstWriter, served: places.countServed(change, firstWriter) };
     });
     const triggers = new Map(credited.map(({ traffic, trigger }) => [traffic, trigger]));
     const rootOf = (trigger: Traffic): Traffic => triggers.get(trigger) ?? trigger;
@@ -172,13 +178,14 @@ export class Controllers {
     change: RateChange,
     writers: readonly Traffic[],
     episode: Episode,
+    places: Places,
   ): Traffic | undefined {
     const { input } = this;
     const during = widened(episode, REACTION_MS, 0);
     const calm = timeBefore(during, input) ?? timeBefore(episode, input);
     let best: { writer: Traffic; score: number } | undefined;
     for (const writer of writers) {
-      const share = namespaceOverlap(change.traffic, writer);
+      const share = places.overlap(change.traffic, writer);
 
       // The score is at most `share`, so this writer cannot win.
       if (share <= (best?.score ?? MIN_TRIGGER_FIT)) continue;
@@ -230,23 +237,4 @@ function findFirstWriter(changes: readonly RateChange[]): Traffic | undefined {
     .filter((each) => triggersControllers(each.traffic) && each.hasRisen)
     .filter((each) => LARGE_WRITES_FACTOR * extraWork(each) >= maxWork)
     .sort((a, b) => start(a) - start(b))[0]?.traffic;
-}
-
-/** The share of the controllers' requests that is in the writer's namespaces. */
-function namespaceOverlap({ namespaces }: Traffic, writer: Traffic): number {
-  // The change of a Node can cause work in any namespace.
-  if (writer.namespaces.has('')) return 1;
-
-  // That of a Namespace also causes work outside all namespaces, but none in another one.
-  if (writer.resource === 'namespaces') {
-    const elsewhere = [...namespaces].filter(
-      ([name]) => name !== '' && !writer.namespaces.has(name),
-    );
-    return 1 - sum(elsewhere.map(([, count]) => count)) / Math.max(1, sum(namespaces.values()));
-  }
-
-  const [fewer, more] = [namespaces, writer.namespaces].sort((a, b) => a.size - b.size);
-  const both = [...(fewer?.keys() ?? [])].filter((name) => more?.has(name));
-  if (both.length === 0) return 0;
-  return sum(both.map((name) => namespaces.get(name) ?? 0)) / Math.max(1, sum(namespaces.values()));
 }

@@ -1,6 +1,7 @@
 /** What one sender asked for in one episode, and how that is judged. */
 import type { RateChange } from './changes';
 import type { Trait } from './contrast';
+import type { ControllerWork } from './creditControllers';
 import type { Episode } from './episodes';
 import type { NonEmpty } from './groups';
 import type { Sender, Traffic } from './model';
@@ -24,7 +25,7 @@ export interface SenderDemand extends Judgement {
   readonly comparedTraffic: NonEmpty<RateChange>;
   readonly episode: Episode;
   /** The controllers' work that the sender's writes trigger. */
-  readonly controllerWork: readonly RateChange[];
+  readonly controllerWork: readonly ControllerWork[];
   /** Estimated seconds: all of a client's work, plus Kubernetes' work beyond its earlier rate. */
   readonly work: number;
   /** The share of `work` in all senders' work at that time. */
@@ -37,7 +38,7 @@ export const hasRisen = ({ comparedTraffic: [top], episode }: SenderDemand): boo
   top.hasRisen && !episode.isFromStart;
 
 /** `controllerWork` without the API server's own requests, such as those for admission. */
-export const workOfControllers = ({ controllerWork }: SenderDemand): RateChange[] =>
+export const workOfControllers = ({ controllerWork }: SenderDemand): ControllerWork[] =>
   controllerWork.filter(({ traffic }) => !traffic.traits?.program?.startsWith('kube-apiserver'));
 
 /** Programs that rose in the same seconds. */

@@ -1,6 +1,11 @@
 /** Step 3 of a diagnosis: what does the server say? */
 import { groupBy } from '#common/collections/groupBy';
-import { FAILS_CLOSED, MAY_BE_OWN_TIMEOUT } from '#diagnosis/reasons/details';
+import {
+  FAILS_CLOSED,
+  FAILS_OPEN,
+  MAY_BE_OWN_TIMEOUT,
+  NO_ANSWER_IN_TIME,
+} from '#diagnosis/reasons/details';
 import type { Reason, StatedReason } from '#diagnosis/reasons/model';
 import { REASONS } from '#diagnosis/reasons/reasons';
 import { EpisodeIndex } from './episodeIndex';
@@ -41,6 +46,8 @@ export interface StatedCause {
   readonly symptom: Symptom | undefined;
   /** How many log lines state the reason, not counting the answers to requests. */
   readonly lines: number;
+  /** How many of `lines` are notes on writes that a webhook let through unchecked. */
+  readonly unchecked?: number;
   readonly episode: Episode;
   /** Other reasons that the input states for the same fault. */
   readonly effects: readonly StatedReason[];
@@ -113,7 +120,9 @@ function findCauses(
     const [symptomIndex, total] = [new EpisodeIndex(symptoms), countOf(rows)];
     const causeOf = (symptom: Symptom | undefined, run: readonly CountedRow[]): StatedCause => {
       const stated = mergeStated([...run, ...(symptom?.rows ?? [])], reason);
-      return statedCause(stated, symptom?.episode ?? episodeOf(run, input), symptom, countOf(run));
+      const episode = symptom?.episode ?? episodeOf(run, input);
+      const unchecked = countOf(run.filter((row) => allLines.has(row) && wasServed(row)));
+      return { ...statedCause(stated, episode, symptom, countOf(run)), unchecked };
     };
 
     // Whether a run of log lines, without requests that state the reason, is worth a finding.
@@ -201,6 +210,10 @@ function kindOf(rows: readonly CountedRow[]): Symptom['kind'] {
   return isMostOf(withOutcome(rows, 'throttled'), rows) ? 'throttled' : 'failing';
 }
 
+/** Whether a cause is only a webhook that fails open. Unless its calls timed out, it held up no request. */
+export const harmsNoRequest = ({ stated, symptom }: StatedCause): boolean =>
+  symptom === undefined && stated.meaning === FAILS_OPEN && stated.detail !== NO_ANSWER_IN_TIME;
+
 /** Whether `cause` is also why these requests suffer, although they do not say so. */
 export function explains(cause: StatedCause, symptom: Symptom): boolean {
   if (cause.symptom === symptom || logsEachFailure(cause, symptom)) return true;
@@ -275,6 +288,7 @@ function isEffectOf(effect: StatedCause, cause: StatedCause): boolean {
   }
 
   if (fault !== causeFault && fault !== 'watchCache') return false;
+  if (harmsNoRequest(cause) || harmsNoRequest(effect)) return false;
 
   return (
     // Log lines alone do not show which requests suffer, so for them the same time is enough.

@@ -8,6 +8,8 @@ const CERTIFICATE_DETAILS: readonly Detail[] = [
   [/certificate signed by unknown authority/, 'certificate of unknown authority'],
 ];
 
+export const NO_ANSWER_IN_TIME = 'no answer in time';
+
 export const CONNECTION_DETAILS: readonly Detail[] = [
   ...CERTIFICATE_DETAILS,
   [/x509: (?:certificate is (?:not )?valid for|cannot validate)/, 'certificate for another name'],
@@ -18,7 +20,7 @@ export const CONNECTION_DETAILS: readonly Detail[] = [
   [/no such host/, 'host not found'],
   [/connection refused/, 'connection refused'],
   [/no route to host|network is unreachable/, 'no route to host'],
-  [/i\/o timeout|deadline exceeded|Client\.Timeout|handshake timeout/, 'no answer in time'],
+  [/i\/o timeout|deadline exceeded|Client\.Timeout|handshake timeout/, NO_ANSWER_IN_TIME],
   [/context canceled/, 'the caller gave up'],
   [/bad status from \S+ 40[13]/, 'it refuses the API server'],
 ];
@@ -45,6 +47,7 @@ export const WEBHOOK_DETAILS: readonly Detail[] = [
 ];
 
 export const FAILS_CLOSED = 'Each write that matches its rules fails.';
+export const FAILS_OPEN = 'Each write that matches its rules passes unchecked.';
 
 /** etcd's client logs the same line for a slow etcd as for a request whose own time ran out. */
 export const MAY_BE_OWN_TIMEOUT = 'etcd is slow, or their timeout is short';

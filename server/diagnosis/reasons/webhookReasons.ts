@@ -1,5 +1,5 @@
 /** Admission policies, and the servers that the API server calls: webhooks and aggregated APIs. */
-import { CONNECTION_DETAILS, FAILS_CLOSED, WEBHOOK_DETAILS } from './details';
+import { CONNECTION_DETAILS, FAILS_CLOSED, FAILS_OPEN, WEBHOOK_DETAILS } from './details';
 import { hasStatus, named, refusedBy } from './entryParts';
 import type { Reason } from './model';
 
@@ -73,7 +73,7 @@ export const WEBHOOK_REASONS: readonly Reason[] = [
     webhook: (name) => named('admission webhook', name),
     meanings: [
       [/failing closed|Internal error occurred: failed calling/, FAILS_CLOSED],
-      [/failing open|^failed-open/, 'Each write that matches its rules passes unchecked.'],
+      [/failing open|^failed-open/, FAILS_OPEN],
     ],
     quote: /failed calling webhook/i,
     title: (name) => `the API server cannot call ${named('admission webhook', name)}`,

@@ -17,9 +17,9 @@ const MEASURE_TITLES: Readonly<Record<AuditMeasure, string>> = {
 
 type Outcomes = Pick<AuditReport, 'total' | 'lacksStatuses'>;
 
-/** The noun for a count of writes. Known failures are not counted, so it says "successful" if any request failed. */
+/** The noun for a count of writes. Known failures are not counted, so it says "accepted" if any request failed. */
 export const writeNoun = ({ total: all, lacksStatuses }: Outcomes): string =>
-  all.throttled + all.refused + all.unfinished > 0 && !lacksStatuses ? 'successful write' : 'write';
+  all.throttled + all.refused + all.unfinished > 0 && !lacksStatuses ? 'accepted write' : 'write';
 
 export const measureTitle = (measure: AuditMeasure, report?: Outcomes): string =>
   measure === 'writes' && report ? `${upperFirst(writeNoun(report))}s` : MEASURE_TITLES[measure];

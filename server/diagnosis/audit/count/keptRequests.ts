@@ -2,7 +2,13 @@
  * Keeps single requests with their traits, so that those of an incident can be compared exactly. An
  * incident shows only after the whole log is read, so a full store drops its calmest stretches.
  */
-import type { ComparedPeriod, ComparedRow, CountedRow, Period } from '#diagnosis/questions/model';
+import type {
+  ByNamespace,
+  ComparedPeriod,
+  ComparedRow,
+  CountedRow,
+  Period,
+} from '#diagnosis/questions/model';
 import { bucketStart } from '#diagnosis/questions/periods';
 import { OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import { NAME_SEPARATOR, type LoggedRequest } from '../log/loggedRequest';
@@ -40,6 +46,8 @@ interface Stretch {
   /** The sum of its requests' durations, each up to the objective. A failure counts that much. */
   lostMs: number;
 }
+
+type Counts = Record<keyof ByNamespace, Map<string, number>>;
 
 export class KeptRequests {
   private readonly stretches = new Map<number, Stretch>();
@@ -172,6 +180,30 @@ export class KeptRequests {
     }
 
     return { since, until, rows };
+  }
+
+  /** Counts each row's requests of a period by namespace. Undefined if some were dropped. */
+  namespacesDuring({ since, until }: Period): Map<TallyRow, ByNamespace> | undefined {
+    const byRow = new Map<TallyRow, Counts>();
+    for (let start = bucketStart(since, STRETCH_MS); start <= until; start += STRETCH_MS) {
+      if (this.isDropped(start / STRETCH_MS)) return undefined;
+
+      for (const request of this.stretches.get(start / STRETCH_MS)?.requests ?? []) {
+        const { row, offset, namespace, outcome } = request;
+        if (start + offset + 1 <= since || start + offset > until) continue;
+
+        const counts: Counts = byRow.get(row.joinedTo ?? row) ?? {
+          sent: new Map(),
+          served: new Map(),
+        };
+        const { sent, served } = counts;
+        byRow.set(row.joinedTo ?? row, counts);
+        sent.set(namespace, (sent.get(namespace) ?? 0) + 1);
+        if (outcome === 'served') served.set(namespace, (served.get(namespace) ?? 0) + 1);
+      }
+    }
+
+    return byRow;
   }
 
   /** The address and the Pod of each kept request in a period that has one of these rows and statuses. */

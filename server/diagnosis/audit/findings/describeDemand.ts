@@ -3,6 +3,7 @@ import { sum } from '#common/collections/sum';
 import { shareText } from '#common/text/figures';
 import { counted, thousands } from '#common/text/numbers';
 import { compareRate, extraCount, workOf, type RateChange } from '#diagnosis/questions/changes';
+import type { ControllerWork } from '#diagnosis/questions/creditControllers';
 import { groupsOf } from '#diagnosis/questions/groups';
 import type { CountedRow, Traffic } from '#diagnosis/questions/model';
 import { countOf, isMostOf, rowsOf } from '#diagnosis/questions/rows';
@@ -33,8 +34,8 @@ export function demandText(demand: SenderDemand, context: FindingContext): strin
   // If controllers send more than the client, their work takes the place of the rates and the errors.
   if (triggered !== undefined) {
     const howOften = count > 1 ? ` ${howOftenText(rows)}` : '';
-    const pods = counted(countOf(triggered.rows), 'new Pod');
-    return `${action}${howOften}; ${createsPods(triggered, context) ? pods : 'controllers follow'}`;
+    const pods = createsPods(triggered, context) ? triggered.served : 0;
+    return `${action}${howOften}; ${pods > 0 ? counted(pods, 'new Pod') : 'controllers follow'}`;
   }
 
   const workload = isKubernetes ? workloadText(main, context) : '';
@@ -68,7 +69,7 @@ function createsPods({ traffic }: RateChange, { rowOf }: FindingContext): boolea
 export function mainControllerWork(
   { demand, count }: MainRequests,
   context: FindingContext,
-): RateChange | undefined {
+): ControllerWork | undefined {
   const work = workOfControllers(demand).sort((a, b) => extraCount(b) - extraCount(a));
   if (sum(work.map(extraCount)) <= count) return undefined;
   return work.find((each) => createsPods(each, context)) ?? work[0];

@@ -112,6 +112,10 @@ export function loggedTraffic(
     ...span,
     traffic,
     singleRequests: (period) => kept.during(period, comparedTraits),
+    namespacesDuring: (period) => {
+      const byRow = kept.namespacesDuring(period);
+      return (each) => byRow?.get((each as LoggedTraffic).priced.row);
+    },
     nodes: countNodes(traffic, span),
     starts: findStarts(traffic),
   };

@@ -1,5 +1,7 @@
 /** Who is blamed for a 429: only a client of the same priority level. */
-import { describe, expect, it, vi } from 'vitest';
+import { once } from 'node:events';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { tryFlowSchemas } from '#diagnosis/audit/tryFlowSchemas';
 import type { AuditFinding, AuditReport } from '#protocol/reports/audit';
 import { NAME_SEPARATOR } from '#diagnosis/audit/log/loggedRequest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
@@ -442,4 +444,25 @@ describe('the command', () => {
     expect(finding?.nextStep).toContain('not from flow control');
     expect([finding?.reason, finding?.flowSchema]).toEqual([undefined, undefined]);
   });
+});
+
+it('waits at most 5 s for the FlowSchemas', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const flowSchemas = async (signal: AbortSignal) => {
+    await once(signal, 'abort');
+    throw signal.reason;
+  };
+
+  const warn = vi.fn<(text: string) => void>();
+  const { signal } = new AbortController();
+  const read = tryFlowSchemas(
+    { flowSchemas },
+    { signal, anonymize: false, describe: String, warn },
+  );
+  await vi.advanceTimersByTimeAsync(4999);
+  expect(warn).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(await read).toBeUndefined();
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('unknown: no answer in 5 s'));
 });

@@ -33,7 +33,7 @@ describe('dry runs that rise as the server slows down', () => {
   );
 
   it('are not accused if they are too few to take much of the time', async () => {
-    expect(await titlesWith(60, 12)).toEqual([expect.stringMatching(/API server.* probably/)]);
+    expect(await titlesWith(60, 12)).toEqual(["The API server's answers were slow"]);
   });
 });
 

@@ -170,9 +170,7 @@ it('says that its count of writes leaves out those that failed', async () => {
     { ...writes, to: 30 },
     { ...writes, from: 30, to: 35, more: { code: 409 } },
   );
-  expect(logCoverageText(report)).toContain(
-    '35 requests (30 successful write requests, 5 refused)',
-  );
+  expect(logCoverageText(report)).toContain('35 requests (30 accepted write requests, 5 refused)');
 });
 
 it('does not call writes successful if the log has no statuses', async () => {
