@@ -48,3 +48,14 @@ it('prefers the manager whose entry has a new time', () => {
 it('names the owner of the largest field as the author, whatever the size of managedFields', () => {
   expect(findAuthor(pod(helm, entry('k'.repeat(100), { 'f:status': {} })))).toBe('helm');
 });
+
+it('prefers the manager that names a field to one that has only its emptied map', () => {
+  const object = pod(kubelet, entry('prober', { 'f:status': { 'f:phase': {} } }));
+  expect(findWriter(object, object, [['status', 'phase']])).toBe('prober');
+});
+
+it("names a list's manager for a new order", () => {
+  const object = pod(helm, kubelet);
+  const paths = changedPaths({ spec: { containers: [1, 2] } }, { spec: { containers: [2, 1] } });
+  expect(findWriter(object, object, paths)).toBe('helm');
+});

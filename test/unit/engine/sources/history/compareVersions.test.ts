@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { compareVersions } from '#engine/sources/history/compareStates';
 
@@ -54,6 +54,35 @@ it('names the owner although another manager lost its entry', () => {
   expect(change).toEqual({ fields: ['spec.heat'], owner: 'tuner' });
 });
 
+describe('beside a manager whose map has no entries left', () => {
+  const creator = entry('creator', { 'f:dials': {} });
+  const ownerOf = (...managers: object[]) =>
+    compare(kiln({ dials: { a: 1 } }, managers), kiln({ dials: { a: 2 } }, managers)).owner;
+
+  it('names the manager that names the field', () => {
+    expect(ownerOf(creator, entry('tuner', { 'f:dials': { 'f:a': {} } }))).toBe('tuner');
+  });
+
+  it('names the owner of the whole map if nobody names the field', () => {
+    expect(ownerOf(creator, FAN)).toBe('creator');
+  });
+
+  it('names nobody if two own the whole map', () => {
+    expect(ownerOf(creator, { ...creator, manager: 'second' })).toBeUndefined();
+  });
+});
+
+it.each([
+  ['two items swap', [{ a: 1 }, { a: 2 }], [{ a: 2 }, { a: 1 }], ['spec.list (order only)']],
+  ['texts rotate', ['a', 'b', 'c'], ['c', 'a', 'b'], ['spec.list (order only)']],
+  ['items swap, and one changes', [{ a: 1 }, { a: 2 }], [{ a: 3 }, { a: 1 }], ['spec.list[].a']],
+  ['an item takes the place of a repeated one', [1, 1, 2], [2, 2, 1], ['spec.list[]']],
+  ['an inner list is reordered', [{ a: [1, 2] }], [{ a: [2, 1] }], ['spec.list[].a (order only)']],
+  ['nothing moves', [1, 2], [1, 2], []],
+])('names the fields if %s', (_, before, after, fields) => {
+  expect(compare(kiln({ list: before }, []), kiln({ list: after }, [])).fields).toEqual(fields);
+});
+
 describe('in a list whose items have keys', () => {
   const tray = (name: string, heat = 1) => ({ name, heat });
   const owning = (manager: string, ...names: string[]) => {
@@ -76,6 +105,16 @@ describe('in a list whose items have keys', () => {
 
   it('names nobody for a new order', () => {
     expect(ownerOf([top, low], [low, top], owning('maker', 'top', 'low'))).toBeUndefined();
+  });
+
+  it('reads each key of a long list only once', () => {
+    const names = Array.from({ length: 300 }, (_, i) => `tray-${i}`);
+    const [cold, hot] = [1, 2].map((heat) => names.map((name) => tray(name, heat)));
+    const parse = vi.spyOn(JSON, 'parse');
+    onTestFinished(() => parse.mockRestore());
+
+    expect(ownerOf(cold!, hot!, owning('maker', ...names))).toBe('maker');
+    expect(parse.mock.calls.length).toBeLessThan(2 * names.length);
   });
 
   it('names nobody if the key is damaged', () => {
