@@ -159,8 +159,10 @@ export interface SeenChange {
   readonly text: string;
   /** How many changes had this text. */
   readonly count: number;
-  /** Only fields of `status` changed. */
-  readonly isStatus?: true;
+  /** When the watch saw the last of them, in milliseconds since 1970. */
+  readonly at: number;
+  /** `at` is instead the time of the write, from `managedFields`. */
+  readonly isStated?: true;
 }
 
 /** What to call one object and several: `Pod`, `Pods`. */

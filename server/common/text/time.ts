@@ -25,6 +25,10 @@ export function timeOfDay(at: number): string {
   return `${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}`;
 }
 
+/** Local time: `18:31:05`. */
+export const timeWithSeconds = (at: number): string =>
+  `${timeOfDay(at)}:${twoDigits(new Date(at).getSeconds())}`;
+
 /** Local time, after the date unless that is today: `2026-03-09 18:31`. */
 export function timeText(at: number, now: number): string {
   const date = new Date(at);

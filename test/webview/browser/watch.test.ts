@@ -111,10 +111,11 @@ describe.skipIf(noBrowser)('Watch', () => {
     const header = panel.page.getByRole('columnheader', { name: 'CHANGED' });
     expect(await header.count()).toBe(0);
 
+    const at = (second: number) => new Date(2026, 0, 1, 14, 3, second).getTime();
     const changes = [
-      { text: 'by a: status.ready', count: 30, isStatus: true as const },
-      { text: 'by restorer: spec.replicas', count: 12 },
-      { text: 'by <b>tuner: spec.replicas', count: 11 },
+      { text: 'by a: status.ready', count: 30, at: at(9), isStated: true as const },
+      { text: 'by restorer: spec.replicas', count: 1, at: at(7) },
+      { text: 'by <b>tuner: spec.replicas', count: 11, at: at(5), isStated: true as const },
     ];
     await send({ kind: 'MODIFIED', row: data.row(12, { version: '99000', changes }) });
     await header.waitFor();
@@ -122,13 +123,31 @@ describe.skipIf(noBrowser)('Watch', () => {
     await expect
       .poll(() => panel.page.locator('.row-change').allInnerTexts())
       .toEqual([
-        'Changed 11× by <b>tuner: spec.replicas',
-        'Changed 12× by restorer: spec.replicas',
-        'Changed 30× by a: status.ready',
+        'Changed 14:03:09 (last of 30) by a: status.ready',
+        'Seen 14:03:07 by restorer: spec.replicas',
+        'Changed 14:03:05 (last of 11) by <b>tuner: spec.replicas',
       ]);
 
     await panel.run();
     await header.waitFor({ state: 'detached' });
+  });
+
+  it("gives a row's changes the room that few rows leave free", async () => {
+    await watch();
+    const changes = Array.from({ length: 10 }, (_, i) => ({
+      text: `by w${i}: a`,
+      count: 1,
+      at: 0,
+    }));
+    const row = data.row(12, { version: '99000', changes });
+    await send({ kind: 'listing' }, { kind: 'row', row }, { kind: 'listed', revision: '99000' });
+    await rowOf(12).getByRole('gridcell', { name: 'by w0: a' }).click();
+    await expect.poll(() => panel.page.locator('.row-change').count()).toBe(10);
+
+    const hiddenHeight = (selector: string) =>
+      panel.page.locator(selector).evaluate((box) => box.scrollHeight - box.clientHeight);
+    expect(await hiddenHeight('.row-words')).toBe(0);
+    expect(await hiddenHeight('.grid-box .grid')).toBe(0);
   });
 
   it('stays off if the user declines to read the other pages', async () => {

@@ -158,5 +158,5 @@ it('prints a kept object whole if it is gone after a gap, and names nobody for t
     type: 'DELETED',
     object: { ...TYPE, metadata: { name: 'gone', resourceVersion: '1' }, data: { big: 'kept' } },
   });
-  expect(lines).toEqual(['  5: data.other']);
+  expect(lines).toEqual(['  4: data.level', '  5: data.other']);
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { CancellationTokenSource } from 'vscode-languageserver/node';
 import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
 import { takeHandle } from '#protocol/messages/handle';
 import type { WatchUpdate } from '#protocol/messages/watch';
@@ -102,4 +103,39 @@ it('refuses a second watch with the same ID', async () => {
   expect((await watch()).failure.sentence).toBe('This watch is already running.');
   await client.request('etcdList/disconnect', null);
   await first;
+});
+
+it('names the first change of an object on any page of the list, and counts it once after a pause', async () => {
+  const { client, store, put, readUntil } = await connect();
+  put('second', 'web');
+  const paged = query({ limit: '1' });
+  const list = (listId: string, more = {}) =>
+    client.request('etcdList/list', {
+      listId,
+      query: paged,
+      follow: false,
+      confirmed: false,
+      ...more,
+    });
+  const { total } = await list('one');
+  await list('two', { position: { continueToken: total.continue, listId: 'one', rows: 1 } });
+  await list('of a query file', { query: query({ resource: 'nodes' }), silent: true });
+  const revision = String(store.revision);
+  put('first', 'db');
+  put('second', 'db');
+  put('last', 'db');
+
+  const watchChanges = async () => {
+    const stop = new CancellationTokenSource();
+    const params = { watchId: 'w', query: paged, revision };
+    const ended = refusalOf(client.request('etcdList/watch', params, stop.token));
+    const rows = (await readUntil('ADDED')).flatMap(({ steps }) => steps);
+    stop.cancel();
+    await ended;
+    return rows.flatMap((step) => ('row' in step ? (step.row.changes ?? []) : []));
+  };
+
+  const once = { text: 'metadata.labels.app', count: 1 };
+  expect(await watchChanges()).toMatchObject([once, once]);
+  expect(await watchChanges()).toMatchObject([once, once]);
 });

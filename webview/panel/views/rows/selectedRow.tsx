@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { bytesText, thousands } from '#common/text/numbers';
+import { timeWithSeconds } from '#common/text/time';
 import { linkTitles, type LinkName } from '#protocol/messages/links';
 import type { SeenChange } from '#protocol/model';
 import { queryText } from '#protocol/wording/queryText';
@@ -16,9 +17,11 @@ const linkButton = (text: string, title: string, act: () => void): VNode => (
   </button>
 );
 
-/** A change of `status` often only follows another change. Among equals, the lines keep still. */
-const statusLast = (a: SeenChange, b: SeenChange): number =>
-  Number(a.isStatus ?? false) - Number(b.isStatus ?? false) || a.text.localeCompare(b.text);
+/** Such as `Changed 14:03:22 (last of 12)`. It says `Seen` if the object states no time. */
+function changeTitle({ at, isStated, count }: SeenChange): string {
+  const time = `${isStated ? 'Changed' : 'Seen'} ${timeWithSeconds(at)}`;
+  return count === 1 ? time : `${time} (last of ${thousands(count)})`;
+}
 
 export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode | null {
   const { state, controller, grid } = props;
@@ -38,7 +41,7 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
   }, [wanted]);
   const shown = row && row.key === summaries.shown.key ? summaries.shown : {};
   const { links = {}, problems = [] } = shown;
-  const changes = activeRow?.changes?.toSorted(statusLast) ?? [];
+  const changes = activeRow?.changes ?? [];
   const lines = changes.length + problems.length;
 
   // These lines take their room from the grid, whose last row may be the selected one.
@@ -67,6 +70,7 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
       class={`selected-row${message ? ' with-message' : ''}`}
       role="group"
       aria-label="Selected row"
+      style={{ '--rows': grid.model.length + 1 }}
     >
       <div class="row-links">
         {!activeRow && (
@@ -91,9 +95,9 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
           </p>
         ))}
         {/* A screen reader would never catch up with an update loop. */}
-        {changes.map(({ text, count }) => (
+        {changes.map((change) => (
           <p class="row-change" aria-live="off">
-            <b>{`Changed ${thousands(count)}×`}</b> {text}
+            <b>{changeTitle(change)}</b> {change.text}
           </p>
         ))}
         {shown.isCompacted && (
