@@ -1,17 +1,12 @@
 import { commands, Range, Uri, window, workspace } from 'vscode';
-import { coverageText, type SelectorState } from '#common/text/coverageText';
+import { coverageText } from '#common/text/coverageText';
 import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
-import type { CheckedWorkspace, SelectorGap } from '#protocol/queries/check';
-import { withoutIcons } from '../commands/choices';
+import type { CheckedWorkspace } from '#protocol/queries/check';
 import { showInformation } from '../common/notices';
 import type { LspClient } from '../lsp/lspClient';
-
-const SHOW_GAPS = 'Show the other selectors';
-
-/** Selectors that match nothing come first, since the Problems view does not have them. */
-const GAP_ORDER: readonly SelectorState[] = ['unmatched', 'notChecked', 'withFinding', 'formOnly'];
+import { pickGap, SHOW_GAPS } from './pickGap';
 
 export async function checkWorkspace(lsp: Pick<LspClient, 'request'>): Promise<void> {
   const checked = await lsp.request('etcdList/checkWorkspace', null);
@@ -26,23 +21,15 @@ async function showSummary(checked: CheckedWorkspace): Promise<void> {
   const texts = [foundText(checked), coverageText(checked.coverage), ...gapTexts(checked)];
   const summary = cellText(texts.filter(Boolean).map(asSentence).join(' '));
   const buttons = checked.gaps.length > 0 ? [SHOW_GAPS] : [];
-  if ((await showInformation(summary, ...buttons)) === SHOW_GAPS) await pickGap(checked.gaps);
-}
+  if ((await showInformation(summary, ...buttons)) !== SHOW_GAPS) return;
 
-/** Lists the selectors without a match, and opens the one that the user picks. */
-async function pickGap(gaps: readonly SelectorGap[]): Promise<void> {
-  const items = GAP_ORDER.flatMap((state) => gaps.filter((gap) => gap.state === state)).map(
-    (gap) => ({
-      label: withoutIcons(cellText(`${workspace.asRelativePath(gap.path)}:${gap.line}`)),
-      detail: withoutIcons(cellText(gap.text)),
-      gap,
-    }),
+  const picked = await pickGap(
+    checked.gaps,
+    (gap) => `${workspace.asRelativePath(gap.path)}:${gap.line}`,
   );
-  const title = 'etcd LIST: Selectors without a known match';
-  const picked = await window.showQuickPick(items, { title, matchOnDetail: true });
   if (picked === undefined) return;
 
-  const { path, line, column } = picked.gap;
+  const { path, line, column } = picked;
   const selection = new Range(line - 1, column - 1, line - 1, column - 1);
   await window.showTextDocument(Uri.file(path), { selection });
 }

@@ -16,6 +16,7 @@ import { asSentence } from '#common/text/sentences';
 import { isStillOpen, takeHandle, type ConnectionHandle } from '#protocol/messages/handle';
 import type { CheckedCluster, StoredProblem } from '#protocol/queries/check';
 import { confirmed, showInformation, showWarning } from '../common/notices';
+import { pickGap, SHOW_GAPS } from '../language/pickGap';
 import { withRuleLink } from '../language/ruleLink';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
@@ -70,8 +71,7 @@ export class ClusterProblems {
       await commands.executeCommand('workbench.panel.markers.view.focus');
     }
 
-    const text = cellText([foundText(result), ...result.notes].map(asSentence).join(' '));
-    void (damage === undefined ? showInformation(text) : showWarning(`${damage} ${text}`));
+    void showSummary(result, damage);
   }
 
   dispose(): void {
@@ -88,6 +88,18 @@ export class ClusterProblems {
     const choice = await window.showQuickPick([status.contextNamespace, ALL], { title });
     return choice === ALL ? '' : choice;
   }
+}
+
+async function showSummary(checked: CheckedCluster, damage: string | undefined): Promise<void> {
+  const text = cellText([foundText(checked), ...checked.notes].map(asSentence).join(' '));
+  const buttons = checked.gaps.length > 0 ? [SHOW_GAPS] : [];
+  const answer = await (damage === undefined
+    ? showInformation(text, ...buttons)
+    : showWarning(`${damage} ${text}`, ...buttons));
+  if (answer !== SHOW_GAPS) return;
+
+  const picked = await pickGap(checked.gaps, ({ title }) => title);
+  if (picked !== undefined) await commands.executeCommand('vscode.open', Uri.parse(picked.uri));
 }
 
 function foundText({ objects, problems }: CheckedCluster): string {

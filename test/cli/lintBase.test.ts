@@ -78,6 +78,11 @@ describe('plain files', () => {
     ['a deleted workload', OLD, '# Nothing\n'],
     ['a workload that Argo CD recreates', OLD, workload('app: oven', { metadata: forced })],
     [
+      "a workload with Flux's force as a label",
+      OLD,
+      workload('app: oven', { metadata: ', labels: {kustomize.toolkit.fluxcd.io/force: enabled}' }),
+    ],
+    [
       'a repaired selector that the server never took',
       workload('app: klin', { labels: 'app: kiln' }),
       OLD,
@@ -127,6 +132,33 @@ describe('plain files', () => {
     const flux = `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec: {path: ./${path}, force: true}\n`;
     const before = { 'app/a.yaml': OLD, 'flux.yaml': flux };
     expect(await lintChange(before, { 'app/a.yaml': NEW })).toMatchObject({ refused });
+  });
+
+  const OWN = 'GitRepository flux-system';
+  it.each([
+    ['a nearer one without force', [`${OWN} ./ true`, `${OWN} ./app false`], 'error'],
+    ['a nearer one with force', [`${OWN} ./ false`, `${OWN} ./app true`], 'information'],
+    ['two for one folder', [`${OWN} ./app true`, `${OWN} ./app false`], 'error'],
+    ['an OCIRepository', ['OCIRepository vendor ./app true'], 'error'],
+    ['another GitRepository', [`${OWN} ./ false`, 'GitRepository vendor ./app true'], 'error'],
+    ['its only GitRepository', ['GitRepository fleet ./app true'], 'information'],
+    ['its own OCIRepository', ['OCIRepository flux-system ./app true'], 'information'],
+  ])("lets Flux's nearest Kustomization decide about force: %s", async (_, all, level) => {
+    const documents = all.map((words, i) => {
+      const [kind = '', name = '', path = '', force = ''] = words.split(' ');
+      return `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: k${i}}\nspec: {sourceRef: {kind: ${kind}, name: ${name}}, path: ${path}, force: ${force}}\n`;
+    });
+    const before = { 'app/a.yaml': OLD, 'flux.yaml': documents.join('---\n') };
+    const { refused } = await lintChange(before, { 'app/a.yaml': NEW });
+    expect(refused).toEqual([`${level} app/a.yaml:6`]);
+  });
+
+  it("names a GitRepository's new tag as not compared", async () => {
+    const source = (tag: string): Edits => ({
+      'source.yaml': `apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: a}\nspec: {ref: {tag: ${tag}}}\n`,
+    });
+    const { gaps } = await lintChange(source('v1'), source('v2'));
+    expect(gaps).toEqual(['gitOps source.yaml']);
   });
 
   it('names the file that forces, and passes even if the rule is set to error', async () => {

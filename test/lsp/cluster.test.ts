@@ -10,6 +10,7 @@ import type { HoverText } from '#protocol/model';
 import { addressIn, type ObjectAddress } from '#protocol/messages/storedObject';
 import {
   applied,
+  budget,
   deployment,
   namespace,
   object,
@@ -568,6 +569,26 @@ describe('"Check selectors in cluster"', () => {
     const [problem] = result.problems;
     expect(addressOf(problem?.uri)).toMatchObject({ resource: 'services', name: 'orders' });
     expect(addressOf(problem?.related[0]?.uri)).toMatchObject({ resource: 'deployments.apps' });
+  });
+
+  it('names each selector that matches nothing', async () => {
+    const { client } = await editor([...SHOP, budget('later', { job: 'export' })]);
+    const result = await client.request('etcdList/checkCluster', all);
+    if ('toRead' in result) throw new Error('asked for confirmation');
+    expect(result.gaps).toMatchObject([
+      {
+        title: 'PodDisruptionBudget shop/later',
+        state: 'unmatched',
+        text: 'nothing here matches job=export',
+      },
+    ]);
+    expect(addressOf(result.gaps[0]?.uri)).toMatchObject({ name: 'later' });
+  });
+
+  it('fails for a namespace that does not exist', async () => {
+    const { client } = await editor(SHOP);
+    const request = client.request('etcdList/checkCluster', { ...all, namespace: 'shpo' });
+    expect((await refusalOf(request)).failure.sentence).toBe('prod has no namespace shpo.');
   });
 
   it('only counts a large cluster until the user confirms', async () => {

@@ -1,16 +1,12 @@
 /** `lint` with a connection: reads the cluster once, before any file is reported on. */
 import { appliedFiles, type ApplyOptions } from '#selectors/checks/cluster/appliedFiles';
-import {
-  CLUSTER_LIMITS,
-  ClusterReader,
-  type ReadCost,
-} from '#selectors/checks/cluster/clusterReader';
-import { unreadLines } from '#selectors/checks/cluster/clusterText';
-import { readCluster, type ClusterView, type Subject } from '#selectors/checks/cluster/clusterView';
+import { checkCluster } from '#selectors/checks/cluster/checkCluster';
+import { ClusterReader, type ReadCost } from '#selectors/checks/cluster/clusterReader';
+import type { ClusterView } from '#selectors/checks/cluster/clusterView';
 import { ALL } from '#selectors/checks/cluster/storedObjects';
 import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
-import type { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { IndexedObject, ObjectIndex } from '#selectors/language/across/objectIndex';
 import type { Source } from '#engine/sources/source';
 import type { ClusterPlan } from '../args/lint';
 import { throttledStatus, type Context } from '../context';
@@ -21,7 +17,7 @@ import type { ClusterReport } from './report';
 
 export interface LintedCluster {
   readonly view: ClusterView;
-  readonly subject: Subject;
+  readonly entries: readonly IndexedObject[];
   readonly report: ClusterReport;
 }
 
@@ -50,26 +46,30 @@ export function lintCluster(
       const storedNamespace = plan.allNamespaces ? ALL : (namespace ?? ALL);
       const subject = isReported
         ? { paths: [...files.objects.keys()].filter(isReported) }
-        : await storedSubject(reader, storedNamespace, plan, context);
-      const view = await readCluster(reader, files, subject);
+        : { namespace: storedNamespace };
+
+      // A file can be read whole without loading a server.
+      const mayReadAll = plan.yes || plan.connection.snapshot !== undefined;
+      let check = await checkCluster(reader, files, subject, mayReadAll);
+      while (check.kind === 'tooLarge') {
+        await confirmLargeRead(check.toRead, context);
+        check = await checkCluster(reader, files, subject, true);
+      }
+
+      if (check.kind !== 'checked') {
+        const text = check.lines.join('\n');
+        if (check.kind === 'noNamespaces') throw failure(`${text}: check --root`);
+        if (check.kind === 'noSuchNamespace') throw failure(text);
+
+        const hint = plan.allNamespaces ? '\nTry one namespace, with -n.' : '';
+        throw reader.serverError ?? failure(text + hint);
+      }
+
+      const { view, entries } = check;
       const notCompared = [...files.notCompared]
         .filter(([file]) => isReported?.(file))
         .map(([file, reason]) => ({ file, reason }));
-      const { cluster: name, unread, objects } = reader.stored;
-      const lacks = (resource: string): boolean => unread.some((it) => it.resource === resource);
-
-      // Many accounts may list Namespaces, and nothing in them.
-      const isEmpty = objects.every(({ role }) => role === 'namespaces');
-      if (isEmpty && lacks('services') && lacks('deployments.apps')) {
-        const hint = plan.allNamespaces ? ['Try one namespace, with -n.'] : [];
-        const lines = [
-          `nothing could be read from ${cellText(name)}`,
-          ...unreadLines(unread),
-          ...hint,
-        ];
-        throw reader.serverError ?? failure(lines.join('\n'));
-      }
-
+      const { cluster: name, unread } = reader.stored;
       const undecided = view.undecided(subject);
       const notChecked = unread.map(({ resource, namespace, reason }) => ({
         resource,
@@ -78,7 +78,7 @@ export function lintCluster(
       }));
       return {
         view,
-        subject,
+        entries,
         report: {
           name,
           ...('namespace' in subject && subject),
@@ -113,30 +113,11 @@ function openReader(source: Source, { connection }: ClusterPlan, context: Contex
   return new ClusterReader(source, { cluster, isTarget, signal: context.signal, onProgress });
 }
 
-/**
- * Checks the namespace whose stored objects to lint, and asks before a large read. Throws
- * `CliError` if there is nothing to check, or too much to read without asking.
- */
-async function storedSubject(
-  reader: ClusterReader,
-  namespace: string,
-  { connection, yes }: ClusterPlan,
+/** Asks before a large read. Throws `CliError` unless the user agrees. */
+async function confirmLargeRead(
+  count: number,
   { confirm, confinement, notes }: Context,
-): Promise<Subject> {
-  const names = await reader.namespaceNames();
-  const { cluster } = reader.stored;
-  if (names?.size === 0) throw failure(`${cluster} has no namespaces: check --root`);
-
-  if (namespace !== ALL && names?.has(namespace) === false) {
-    throw failure(`${cluster} has no namespace ${namespace}`);
-  }
-
-  // A file can be read whole without loading a server.
-  if (namespace !== ALL || yes || connection.snapshot !== undefined) return { namespace };
-
-  const count = await reader.countAll();
-  if (count <= CLUSTER_LIMITS.withoutAsking) return { namespace };
-
+): Promise<void> {
   const size = `all namespaces have ${thousands(count)} objects to read`;
 
   // An assistant can neither be asked nor pass --yes.
@@ -150,6 +131,4 @@ async function storedSubject(
   if (!(await confirm(`Read all namespaces? They have ${thousands(count)} objects. [y/N] `))) {
     throw failure('nothing was checked');
   }
-
-  return { namespace };
 }

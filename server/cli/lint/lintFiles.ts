@@ -186,12 +186,8 @@ async function lintStored(
   const linted: LintedFile[] = [];
   if (cluster === undefined) return linted;
 
-  for (const entry of cluster.view.entriesOf(cluster.subject)) {
+  for (const entry of cluster.entries) {
     const { path, object } = entry;
-
-    // Such a Namespace was read only for its labels, and does not count as a checked object.
-    if (object.selections.length === 0 && object.role === 'namespaces') continue;
-
     const diagnostics = cluster.view
       .check(path)
       .map((each) => ({ anchor: each.span, ...each, span: NOWHERE }));

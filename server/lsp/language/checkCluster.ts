@@ -1,19 +1,18 @@
 /** "Check selectors in cluster": checks the objects that the connected cluster stores. */
 import { appliedFiles } from '#selectors/checks/cluster/appliedFiles';
-import { CLUSTER_LIMITS, type ClusterReader } from '#selectors/checks/cluster/clusterReader';
+import { checkCluster } from '#selectors/checks/cluster/checkCluster';
 import { costText, undecidedLines, unreadLines } from '#selectors/checks/cluster/clusterText';
-import { readCluster, type ClusterView } from '#selectors/checks/cluster/clusterView';
-import { ALL } from '#selectors/checks/cluster/storedObjects';
-import { countStates, type CoveredSelector } from '#selectors/checks/coverage';
+import type { ClusterView } from '#selectors/checks/cluster/clusterView';
+import { countStates, gapText, type CoveredSelector } from '#selectors/checks/coverage';
 import { systemClock } from '#common/time/clock';
 import { coverageText } from '#common/text/coverageText';
 import { counted } from '#common/text/numbers';
 import { Turns } from '#common/time/turns';
-import { ObjectIndex } from '#selectors/language/across/objectIndex';
-import { storedName } from '#selectors/language/across/places';
-import { chosenLevel, type Severities } from '#selectors/language/diagnostics';
+import { ObjectIndex, type IndexedObject } from '#selectors/language/across/objectIndex';
+import { storedName, titleOf } from '#selectors/language/across/places';
+import { chosenLevel, type Diagnostic, type Severities } from '#selectors/language/diagnostics';
 import { shownMessage } from '#selectors/language/firstSentence';
-import type { CheckedCluster, StoredProblem } from '#protocol/queries/check';
+import type { CheckedCluster, StoredGap, StoredProblem } from '#protocol/queries/check';
 import { objectUri } from '#protocol/messages/storedObject';
 import { badRequest } from '../failures';
 import { openReader } from '../labelIndexes/openReader';
@@ -37,56 +36,68 @@ export function registerCheckCluster(
       });
 
       // A file can be read whole without loading a server.
-      const isFree = namespace !== ALL || isConfirmed || connection.id.kind === 'snapshot';
-      const toRead = isFree ? 0 : await reader.countAll();
-      if (toRead > CLUSTER_LIMITS.withoutAsking) return { toRead };
-      return await checkStored(reader, namespace, settings.current['diagnostics.severity'], signal);
+      const mayReadAll = isConfirmed || connection.id.kind === 'snapshot';
+      const subject = { namespace };
+      const files = appliedFiles(new ObjectIndex(), subject);
+      const check = await checkCluster(reader, files, subject, mayReadAll);
+      if (check.kind === 'tooLarge') return { toRead: check.toRead };
+      if (check.kind !== 'checked') throw badRequest(`${check.lines.join('. ')}.`);
+
+      const { view, entries } = check;
+      const severities = settings.current['diagnostics.severity'];
+      const found = await reportOn(view, entries, severities, signal);
+      const notes = [
+        ...found.notes,
+        ...unreadLines(view.stored.unread),
+        ...undecidedLines(view.undecided(subject)),
+        costText({ name: view.stored.cluster, read: reader.cost }),
+      ];
+      return { ...found, notes };
     } finally {
       progress.end();
     }
   });
 }
 
-async function checkStored(
-  reader: ClusterReader,
-  namespace: string,
+async function reportOn(
+  view: ClusterView,
+  entries: readonly IndexedObject[],
   severities: Severities,
   signal: AbortSignal,
 ): Promise<CheckedCluster> {
-  const subject = { namespace };
-  const view = await readCluster(reader, appliedFiles(new ObjectIndex(), subject), subject);
-  const { cluster, unread } = reader.stored;
-  const entries = view.entriesOf(subject).filter(({ object }) => object.selections.length > 0);
-  const notes = [...unreadLines(unread), ...undecidedLines(view.undecided(subject))];
-
-  // Nothing could be checked, and an empty result would look as if all was well.
-  if (entries.length === 0 && notes.length > 0) throw badRequest(`${notes.join('. ')}.`);
-
   const problems: StoredProblem[] = [];
+  const gaps: StoredGap[] = [];
   const selectors: CoveredSelector[] = [];
   const turns = new Turns(systemClock);
-  for (const entry of view.entriesOf(subject)) {
-    const { path, object } = entry;
+  for (const entry of entries) {
     if (turns.due()) await turns.give();
     signal.throwIfAborted();
-    const name = storedName(object);
-    if (name) problems.push(...problemsOf(view, path, objectUri({ cluster, ...name }), severities));
-    selectors.push(...view.cover(entry, view.check(path), severities));
+    const findings = view.check(entry.path);
+    const covered = view.cover(entry, findings, severities);
+    selectors.push(...covered);
+    const name = storedName(entry.object);
+    if (name === undefined) continue;
+
+    const { cluster } = view.stored;
+    const uri = objectUri({ cluster, ...name });
+    problems.push(...problemsOf(findings, cluster, uri, severities));
+    for (const gap of covered.filter(({ state }) => state !== 'matched')) {
+      gaps.push({ uri, title: titleOf(entry.object), state: gap.state, text: gapText(gap) });
+    }
   }
 
-  if (selectors.length > 0) notes.unshift(coverageText(countStates(selectors)));
-  notes.push(costText({ name: cluster, read: reader.cost }));
-  return { objects: entries.length, problems, notes };
+  const objects = entries.filter(({ object }) => object.selections.length > 0).length;
+  const notes = selectors.length > 0 ? [coverageText(countStates(selectors))] : [];
+  return { objects, problems, gaps, notes };
 }
 
 function problemsOf(
-  view: ClusterView,
-  path: string,
+  findings: readonly Diagnostic[],
+  cluster: string,
   uri: string,
   severities: Severities,
 ): StoredProblem[] {
-  const { cluster } = view.stored;
-  return view.check(path).flatMap((found) => {
+  return findings.flatMap((found) => {
     const level = chosenLevel(found, severities);
 
     // The Problems view shows no hints.

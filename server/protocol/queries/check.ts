@@ -122,10 +122,18 @@ export interface StoredProblem {
   readonly related: readonly { readonly uri: string; readonly message: string }[];
 }
 
+/** A stored object's selector that does not count as matched. */
+export interface StoredGap extends Pick<SelectorGap, 'state' | 'text'> {
+  readonly uri: string;
+  /** The object's kind, namespace and name. */
+  readonly title: string;
+}
+
 export interface CheckedCluster {
   /** The objects that have selectors. */
   readonly objects: number;
   readonly problems: readonly StoredProblem[];
+  readonly gaps: readonly StoredGap[];
   /** The states of the selectors, what was not checked, and what the reads cost. */
   readonly notes: readonly string[];
 }

@@ -337,6 +337,18 @@ describe('a peer that an overlay adds a label to', () => {
     ]);
   });
 
+  it('gets one warning that names all added labels', async () => {
+    const all = files(MILL, FLOUR);
+    const overlay = all['prod/kustomization.yaml']!.replace(
+      'team: bread',
+      'team: bread, crew: day',
+    );
+    const { findings } = await lint({ ...all, 'prod/kustomization.yaml': overlay });
+    expect(findings.filter(({ severity }) => severity === 'warning')).toMatchObject([
+      { message: expect.stringContaining('adds team=bread and crew=day to this peer') as string },
+    ]);
+  });
+
   it.each([
     [MILL, FLOUR, 'includeTemplates'],
     [MILL, '{matchExpressions: [{key: app, operator: Exists}]}', undefined],

@@ -11,8 +11,9 @@ import type { RevisionCopy } from './revisionCopy';
 
 const GROUP = /\b(?:(?:helm|kustomize|source)\.toolkit\.fluxcd|argoproj)\.io\//;
 
-/** An OCIRepository or HelmChart has the version of a HelmRelease's chart. */
-const KIND = /^(?:HelmRelease|Kustomization|OCIRepository|HelmChart|Application|ApplicationSet)$/;
+/** A source, such as a GitRepository, has the version of what a HelmRelease or Kustomization applies. */
+const KIND =
+  /^(?:HelmRelease|Kustomization|GitRepository|OCIRepository|HelmChart|Application|ApplicationSet)$/;
 const KIND_LINE = /^kind:[ \t]*["']?(\w+)/gm;
 
 interface GitOpsObject {

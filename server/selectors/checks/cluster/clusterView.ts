@@ -1,4 +1,4 @@
-/** Runs the rules of `language/across` on the cluster as it will be, and adds what only a cluster shows. Start here. */
+/** Runs the rules of `language/across` on the cluster as it will be, and adds what only a cluster shows. */
 import { groupBy } from '#common/collections/groupBy';
 import { labelSelectorOf } from '#engine/kube/selectors/index';
 import type { IndexedObject } from '#selectors/language/across/objectIndex';

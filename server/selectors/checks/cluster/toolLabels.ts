@@ -62,7 +62,7 @@ export function appliedByTool(
     claims,
     selections,
     ...(ownLabels && { ownLabels: withStored(ownLabels, twin.ownLabels, inMetadata) }),
-    ...(changes.some(({ isForced }) => isForced) && { isRecreated: true }),
+    ...(findForcing(changes) && { isRecreated: true }),
   };
 }
 
@@ -76,6 +76,26 @@ export function toolChangesTo(
       .filter(({ folder }) => files.some((file) => appliesFile(applier, folder, file, workspace)))
       .map((change) => ({ ...change, file: applier.path })),
   );
+}
+
+/** The name that `flux bootstrap` gives the repository's own source. */
+const OWN_SOURCE = 'flux-system';
+
+/** Of the changes to a file, finds the Flux Kustomization that applies it with `force`. The nearest one decides. */
+export function findForcing<Change extends ToolChange>(
+  changes: readonly Change[],
+): Change | undefined {
+  // The same path in another source, such as a vendor's OCIRepository, means other files.
+  const ofOwnSource = changes.filter(({ flux }) => flux?.sourceName === OWN_SOURCE);
+  const ofGit = changes.filter(
+    ({ flux }) => flux && (flux.sourceKind ?? 'GitRepository') === 'GitRepository',
+  );
+  const applying = ofOwnSource.length > 0 ? ofOwnSource : ofGit;
+
+  // Several clusters may apply one folder. One without `force` refuses the change.
+  const longest = Math.max(...applying.map(({ folder }) => folder.length));
+  const nearest = applying.filter(({ folder }) => folder.length === longest);
+  return nearest.every(({ flux }) => flux?.isForced) ? nearest[0] : undefined;
 }
 
 const withStored = (own: PodLabels, stored: PodLabels | undefined, keys: string[]): PodLabels =>

@@ -7,7 +7,7 @@ import type { FinalObject } from '#selectors/language/kustomize/builtObject';
 import { LOCAL_FILE, type Overlays } from '#selectors/language/kustomize/overlays';
 import type { ObjectSummary } from '#selectors/language/manifest/summaries/summary';
 import { workloadSelector, type Refusal } from '../cluster/checkImmutable';
-import { toolChangesTo } from '../cluster/toolLabels';
+import { findForcing, toolChangesTo } from '../cluster/toolLabels';
 import { isKnown, isWorkload, type Gap, type Mark, type Side, type Workload } from './model';
 
 /** The files of one revision. */
@@ -139,9 +139,5 @@ function builtWorkload(built: FinalObject, build: string, tree: Tree): Workload 
 function withTools(workload: Workload, index: ObjectIndex): Workload {
   const changes = toolChangesTo([workload.build ?? workload.file], index);
   const toolKeys = changes.flatMap(({ reach, keys }) => (reach === 'selectors' ? keys : []));
-
-  // Without a path, a Kustomization may be meant for any repository, so one with a path says more.
-  const forced = changes.filter(({ isForced }) => isForced);
-  const [nearest] = forced.toSorted((a, b) => b.folder.length - a.folder.length);
-  return { ...workload, toolKeys, forcedBy: nearest?.file };
+  return { ...workload, toolKeys, forcedBy: findForcing(changes)?.file };
 }

@@ -158,7 +158,7 @@ it('the extension shows messages only through the notices module', () => {
     'commands/choices.ts',
     'connections/fieldPrompts.ts',
     'connections/importPrompts.ts',
-    'language/checkWorkspace.ts',
+    'language/pickGap.ts',
     'metrics/choice.ts',
     'objects/clusterProblems.ts',
     'objects/showRecovery.ts',

@@ -3,13 +3,17 @@ import { Emitter } from '#client/common/emitter';
 import type { LspCaller } from '#client/lsp/lspClient';
 import { ClusterProblems } from '#client/objects/clusterProblems';
 import type { StatusStore } from '#client/status/statusStore';
-import { diagnostics, window } from '#test/vscode/fake';
+import { commands, diagnostics, pick, window } from '#test/vscode/fake';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
 
 const CHECKED = {
   objects: 3,
   problems: [{ uri: 'etcd-list:/a', level: 'warning', code: 'x', message: 'm', related: [] }],
+  gaps: [
+    { uri: 'etcd-list:/a', title: 'Service shop/a', state: 'withFinding', text: 'a' },
+    { uri: 'etcd-list:/b', title: 'Service shop/b', state: 'unmatched', text: 'b' },
+  ],
   notes: ['Not checked: a kind', 'Read 9 objects.'],
 };
 
@@ -31,6 +35,7 @@ it('ends with one line, and keeps the problems until another cluster is connecte
   await problems.check();
   expect(window.showInformationMessage.mock.calls.flat()).toEqual([
     'Found 1 problem in 3 stored objects with selectors. Not checked: a kind. Read 9 objects.',
+    'Show the other selectors',
   ]);
   expect(diagnostics.get('etcd-list:/a')).toMatchObject([
     { code: { target: { path: '/docs/x@checks.md' } } },
@@ -40,6 +45,15 @@ it('ends with one line, and keeps the problems until another cluster is connecte
   status.connectionNumber = 2;
   changed.fire();
   expect(diagnostics.size).toBe(0);
+});
+
+it('lists the other selectors, unmatched ones first, and opens the object of the chosen one', async () => {
+  window.showInformationMessage.mockResolvedValue('Show the other selectors');
+  pick('Service');
+  await setup().problems.check();
+  await expect
+    .poll(() => commands.executeCommand.mock.lastCall)
+    .toMatchObject(['vscode.open', { path: '/b' }]);
 });
 
 it.each([

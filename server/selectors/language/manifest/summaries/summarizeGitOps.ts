@@ -1,6 +1,6 @@
 /** Reads what an object of Flux or Argo CD changes in the files that it applies. */
 import { join } from 'node:path';
-import { isTrue, type YamlTree, type YamlValue } from '../../yaml/yamlTree';
+import { isTrue, stringValue, type YamlTree, type YamlValue } from '../../yaml/yamlTree';
 import { untemplatedText } from '../fields/kubeObject';
 import type { ToolChange, DocumentObject } from './summary';
 
@@ -18,9 +18,7 @@ export function summarizeGitOps(
   const read = (from: YamlValue, path: string, reach: ToolChange['reach']): ToolChange[] => {
     const map = tree.fieldAt(from, path);
     const keys = map ? tree.entries(map).map(({ key }) => String(key.value)) : [];
-    const isForced = kind === 'Kustomization' && isTrue(tree.field(from, 'force'));
-    if (keys.length === 0 && !isForced) return [];
-    return [{ folder: folderOf(tree, from), keys, reach, isForced }];
+    return keys.length === 0 ? [] : [{ folder: folderOf(tree, from), keys, reach }];
   };
 
   const toolChanges = [
@@ -28,6 +26,7 @@ export function summarizeGitOps(
     ...specs.flatMap((at) => read(at, 'syncPolicy.managedNamespaceMetadata.labels', 'namespace')),
     ...sources.flatMap((at) => read(at, 'kustomize.commonLabels', reachOf(tree, at))),
   ];
+  if (kind === 'Kustomization') toolChanges.push(...specs.map((at) => readFlux(tree, at)));
 
   // A HelmRelease's `targetNamespace` and Argo CD's `destination` only fill in a missing namespace.
   const moving =
@@ -39,6 +38,16 @@ export function summarizeGitOps(
   }
 
   return toolChanges.length > 0 ? { toolChanges } : undefined;
+}
+
+/** A Kustomization without `force` counts too, since the nearest one decides. */
+function readFlux(tree: YamlTree, spec: YamlValue): ToolChange {
+  const flux = {
+    isForced: isTrue(tree.field(spec, 'force')),
+    sourceKind: stringValue(tree.fieldAt(spec, 'sourceRef.kind')),
+    sourceName: stringValue(tree.fieldAt(spec, 'sourceRef.name')),
+  };
+  return { folder: folderOf(tree, spec), keys: [], reach: 'metadata', flux };
 }
 
 function folderOf(tree: YamlTree, source: YamlValue): string {

@@ -2,22 +2,23 @@
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../../yaml/yamlTree';
 import type { DocumentObject, ObjectName } from './summary';
 
-/** With these annotations, Helm, Argo CD or Flux deletes the object and creates it again. */
+/** With these, Helm, Argo CD or Flux deletes the object and creates it again. */
 const RECREATING = [
-  ['helm.sh/hook', /./],
-  ['argocd.argoproj.io/hook', /./],
-  ['argocd.argoproj.io/sync-options', /Force=true/],
-  ['kustomize.toolkit.fluxcd.io/force', /enabled/i],
+  ['annotations', 'helm.sh/hook', /./],
+  ['annotations', 'argocd.argoproj.io/hook', /./],
+  ['annotations', 'argocd.argoproj.io/sync-options', /Force=true/],
+  ['annotations', 'kustomize.toolkit.fluxcd.io/force', /enabled/i],
+  ['labels', 'kustomize.toolkit.fluxcd.io/force', /enabled/i],
 ] as const;
 
 export function summarizeMetadata(
   tree: YamlTree,
   value: YamlValue,
 ): Pick<DocumentObject, 'stored' | 'isRecreated'> {
-  const annotations = tree.fieldAt(value, 'metadata.annotations');
-  const isRecreated =
-    annotations !== undefined &&
-    RECREATING.some(([key, text]) => text.test(stringValue(tree.field(annotations, key)) ?? ''));
+  const isRecreated = RECREATING.some(([field, key, text]) => {
+    const map = tree.fieldAt(value, `metadata.${field}`);
+    return map !== undefined && text.test(stringValue(tree.field(map, key)) ?? '');
+  });
 
   // Only an API server gives an object a UID.
   const isStored = tree.fieldAt(value, 'metadata.uid') !== undefined;

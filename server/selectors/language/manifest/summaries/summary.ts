@@ -94,8 +94,13 @@ export interface ToolChange {
   readonly keys: readonly string[];
   /** Where they are written. Each place includes those before it. */
   readonly reach: 'namespace' | 'metadata' | 'templates' | 'selectors';
-  /** Flux recreates an object if the server refuses its update. */
-  readonly isForced: boolean;
+  /** Only of a Flux Kustomization. */
+  readonly flux?: {
+    /** Flux recreates an object if the server refuses its update. */
+    readonly isForced: boolean;
+    readonly sourceKind: string | undefined;
+    readonly sourceName: string | undefined;
+  };
 }
 
 /** What is known of an object that an API server has stored. A dump gives only `controller`. */

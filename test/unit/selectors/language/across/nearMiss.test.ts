@@ -130,3 +130,31 @@ it.each([
   const files = { 'a/s.yaml': service(name, 'app: one'), 'b/d.yaml': deployment(name, 'app: two') };
   expect(codes(files)).toEqual(expected);
 });
+
+describe('a typo beside many Pods', () => {
+  const pods = ['flour', 'water', 'yeast']
+    .flatMap((app) =>
+      Array.from({ length: 20 }, (_, i) =>
+        object('v1', 'Pod', `${app[0] ?? ''}${i}, namespace: mill, labels: {app: ${app}}`),
+      ),
+    )
+    .join('');
+  const selecting = (version: string, kind: string, spec: string): string[] =>
+    messages({ 'a.yaml': pods + object(version, kind, 'keep, namespace: mill', spec) });
+  const budget = (label: string): string[] =>
+    selecting('policy/v1', 'PodDisruptionBudget', `selector: {matchLabels: {${label}}}`);
+  const policy = (label: string): string[] =>
+    selecting('networking.k8s.io/v1', 'NetworkPolicy', `podSelector: {matchLabels: {${label}}}`);
+
+  it("is found in a PodDisruptionBudget's value", () => {
+    expect(budget('app: yaest')).toEqual([expect.stringContaining('app=yeast')]);
+  });
+
+  it("is found in a NetworkPolicy's short key", () => {
+    expect(policy('ap: yeast')).toEqual([expect.stringContaining('app=yeast')]);
+  });
+
+  it.each(['app: barley', 'tier: yeast', 'ap: barley'])('is not seen in %s', (label) => {
+    expect(policy(label)).toEqual([]);
+  });
+});
