@@ -110,6 +110,13 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     const history = await this.lsp.request('etcdList/history', { ...params, handle }, token);
     if (token.isCancellationRequested) return;
 
+    // Nothing is shown without a replay, so ask at once.
+    const { unsearched } = history;
+    if (unsearched?.reason === 'notConfirmed' && isUnread(history)) {
+      const isAgreed = await confirmed(replayQuestion(unsearched.revisions), 'Search');
+      if (isAgreed) return this.read({ ...params, confirmed: true }, cluster);
+    }
+
     const subject = { ...params.subject, handle };
     const rows = foldedRows(history, (change) => ({
       ...changeItem(change, subject),
@@ -128,7 +135,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(handle.name)}`;
     const notes = [`${heading(history, subject)} ${place}`, ...historyNotes(history)];
     if (damage !== undefined) notes.unshift(damage);
-    if (history.unsearched) notes.push(unsearchedText(history.unsearched));
+    if (unsearched) notes.push(unsearchedText(unsearched));
 
     // VS Code delays the second of two updates. The rows go first, since an old row ignores clicks.
     this.changed.fire();
@@ -138,7 +145,14 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
   }
 }
 
-function heading({ changes }: History, { key, resource, namespace }: HistorySubject): string {
+/** Whether no revision was searched at all. */
+const isUnread = ({ unsearched, latestRevision }: History): boolean =>
+  unsearched?.upTo === latestRevision;
+
+function heading(history: History, { key, resource, namespace }: HistorySubject): string {
+  const { changes } = history;
+  if (isUnread(history)) return 'Did not search the history';
+
   if (key !== undefined) {
     return changes[0] ? `Revisions of ${changes[0].key}` : 'Found no revisions of this object';
   }

@@ -60,6 +60,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private readonly recoveries = new Map<string, WithHandle<RecoverySubject>>();
   /** By URI, also for the documents that were opened by name. */
   private readonly linked = new Map<string, WithHandle<Pick<OpenedObject, 'links'>>>();
+  /** By URI, both sides of the diff that a document belongs to. */
+  private readonly diffs = new Map<string, readonly Shown[]>();
   private readonly subscriptions;
 
   constructor(
@@ -76,6 +78,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
         this.subjects.delete(uri.toString());
         this.recoveries.delete(uri.toString());
         this.linked.delete(uri.toString());
+        this.diffs.delete(uri.toString());
       }),
       window.onDidChangeActiveTextEditor(() => this.noteMasked()),
     ];
@@ -216,14 +219,14 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     return this.shown.get(documentName(argument));
   }
 
-  /** A lens names the document; else the active editor's is meant. Rejects with one sentence. */
+  /** Reveals the values of the document that a lens names, or else of the active one. In a diff, it reveals both sides. */
   async reveal(argument: unknown): Promise<void> {
     const shown = this.named(argument);
     if (shown?.object.masked !== true) {
       throw refused('Open a Secret from a list first.');
     }
 
-    await this.revealed(shown);
+    for (const side of this.diffs.get(shown.uri.toString()) ?? [shown]) await this.revealed(side);
   }
 
   /** Shows the object beside the panel, which stays visible; nothing once the token is cancelled. */
@@ -303,6 +306,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     sides: readonly Shown[],
     options: TextDocumentShowOptions,
   ): Promise<void> {
+    for (const { uri } of sides) this.diffs.set(uri.toString(), sides);
     const [first] = sides;
     const name = tabName(first?.object.title ?? '');
     const revisions = sides.map(({ params }) => params.revision).join(' ↔ ');

@@ -4,7 +4,7 @@ import { asSentence } from '#common/text/sentences';
 import { utcClock, utcDay } from '#common/text/utcTime';
 import { checks } from './account/doubts';
 import { lacks, obstacles } from './account/lacks';
-import { createSteps, mayLoseDisks, retainStep } from './account/steps';
+import { chooseStep, createSteps, mayLoseDisks, retainStep } from './account/steps';
 import { labelled, listObjects, numbered, section, volumeNamed } from './account/wording';
 import type { AccountOptions, ListObjects } from './account/wording';
 import { CHANGE_TEXTS, describeChosenValue, type Change } from './manifests/changes';
@@ -28,6 +28,9 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   if (recovery.verdict !== 'blocked') {
     return [...lines, ...numbered(createSteps(recovery, options))];
   }
+
+  const namesakes = recovery.search.gaps.find((gap) => gap.kind === 'namesakes')?.namesakes;
+  if (namesakes) return [...lines, ...numbered([chooseStep(namesakes, options)])];
 
   const heading =
     recovery.plan.manifests.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
@@ -58,6 +61,10 @@ const VERDICT_TEXTS: Readonly<Record<Verdict, string>> = {
 };
 
 function verdictLine({ plan, search, verdict }: Recovery, options: AccountOptions): string {
+  if (search.gaps.some(({ kind }) => kind === 'namesakes')) {
+    return 'Printed nothing: objects with different content have had this name.';
+  }
+
   if (plan.entries.length === 0) return 'Incomplete: found no objects.';
 
   const count = `${thousands(plan.manifests.length)} of ${counted(plan.entries.length, 'object')}`;

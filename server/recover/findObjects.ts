@@ -22,6 +22,7 @@ import {
   findTerminatingNamespaces,
   readNamespace,
 } from './states/namespaceState';
+import { findNamesakes } from './states/namesakes';
 import { findOtherDeletions } from './states/otherDeletions';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
@@ -77,6 +78,7 @@ export async function findObjects(
   const upTo = revision ?? latest;
 
   const found = new Map<RawKey, FoundObject>();
+  const foundStates = new Map<RawKey, State>();
   const add = (state: State | undefined, why: FoundObject['reason'] = 'brought'): void => {
     if (state === undefined || found.has(rawKey(state.kv))) return;
 
@@ -88,6 +90,7 @@ export async function findObjects(
       revision: state.revision,
     };
     found.set(key, object);
+    foundStates.set(key, state);
     if (state.isCompacted && !whyLeftOut(object)) finder.noteGap('compacted', key);
   };
 
@@ -123,7 +126,7 @@ export async function findObjects(
     add(state);
   }
 
-  const earlier = await findEarlierDeletions(finder, searches, found, own);
+  const earlier = await findEarlierDeletions(finder, searches, foundStates, own);
   const [first] = found.values();
   const otherDeletions =
     reason === 'object' && first?.namespace
@@ -141,7 +144,7 @@ export async function findObjects(
     objects,
     revision,
     replacedAt: own?.replacedAt,
-    ownNamespace: own && { createdAt: creationTime(finder, own) },
+    ownNamespace: own && { createdAt: finder.creationTime(own.kv) },
     ...earlier,
     lacksHistory: noHistory !== undefined,
     otherDeletions,
@@ -154,11 +157,6 @@ export async function findObjects(
     oldestRevision: window.oldest,
     cost: timeline.cost,
   };
-}
-
-function creationTime(finder: StateFinder, { kv }: State): number | undefined {
-  const time = Date.parse(textAt(finder.read(kv).value, 'metadata', 'creationTimestamp'));
-  return Number.isNaN(time) ? undefined : time;
 }
 
 async function resolveScope(
@@ -216,10 +214,14 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
   if (!name) return selectResource(finder, key, scope, latest);
 
   const state = await finder.find(key, latest);
+  const namesakes = state && !scope.isChosen ? await findNamesakes(finder, state) : [];
+  if (namesakes.length > 0) {
+    finder.gaps.push({ kind: 'namesakes', namesakes, ...finder.nameOf(key) });
+  }
 
   // A StatefulSet replaces a deleted claim with an empty one.
   const earlierPath = target.name === CLAIMS ? key : undefined;
-  return { states: state ? [state] : [], reason: 'object', earlierPath };
+  return { states: state && namesakes.length === 0 ? [state] : [], reason: 'object', earlierPath };
 }
 
 async function selectNamespace(

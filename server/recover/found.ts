@@ -39,7 +39,7 @@ export interface EarlierDeletion extends ObjectName {
   /** The last revision before its deletion began. */
   readonly revision: number;
   readonly createRevision: number;
-  /** One of the found objects has the same name. */
+  /** One of the found objects has the same name, but other content or data. */
   readonly isReplaced: boolean;
   /** It was deleted before the recovered namespace was made. */
   readonly isOfEarlierNamespace: boolean;
@@ -51,8 +51,8 @@ export interface EarlierDeletion extends ObjectName {
 export interface OtherDeletions {
   /** Newest first. `isNeeded` marks a claim, and what the named object's Pods refer to. */
   readonly objects: readonly (EarlierDeletion & { readonly isNeeded: boolean })[];
-  /** A longer search of a live etcd would have needed the user's consent. */
-  readonly isPartial: boolean;
+  /** Set if `objects` may lack some. */
+  readonly unsearched?: Unsearched | undefined;
 }
 
 /** A volume that is not among the objects, and names or was bound to a claim that is. */
@@ -82,12 +82,24 @@ export interface OtherRoot {
   readonly resources: readonly string[];
 }
 
+/** One of several objects that had the name which the user gave. */
+export interface Namesake {
+  /** The last revision before its deletion began, or else the latest. */
+  readonly revision: number;
+  /** In ms since 1970. */
+  readonly createdAt: number | undefined;
+  readonly isDeleted: boolean;
+  readonly isSecret: boolean;
+}
+
 /** Why the objects may not be all that was asked for. */
 export type Gap =
   /** The state before the deletion began is compacted. The oldest state is used instead. */
   | ({ readonly kind: 'compacted' } & ObjectName)
   /** It is not stored, and the history has no deletion of it. */
   | ({ readonly kind: 'notFound' } & ObjectName)
+  /** Objects with different content had this name, so none was chosen. Newest first. */
+  | ({ readonly kind: 'namesakes'; readonly namesakes: readonly Namesake[] } & ObjectName)
   | { readonly kind: 'unsearched'; readonly unsearched: Unsearched }
   /** The answer depends on deletions, which kine does not show. */
   | { readonly kind: 'noHistory' }

@@ -33,9 +33,15 @@ export const lacksNeeded = ({ otherDeletions }: Pick<FoundObjects, 'otherDeletio
 
 /** Whether a deleted object is a claim or a workload, and so probably wanted. Secrets and Jobs go all the time. */
 export function isMissed(deletion: EarlierDeletion): boolean {
+  if (deletion.isReplaced && !holdsData(deletion)) return false;
+
   const kind = builtInKindOf(deletion) ?? '';
   return ['PersistentVolumeClaim', ...WORKLOADS, 'CronJob'].includes(kind);
 }
+
+/** Whether a new object of this name lacks the old one's data, even if its content is the same. */
+export const holdsData = (object: ObjectName): boolean =>
+  ['PersistentVolumeClaim', 'Namespace'].includes(builtInKindOf(object) ?? '');
 
 /** Whether the source is a snapshot in which the namespace still exists. It may have grown since. */
 export function isBackupFromBefore(recovery: {

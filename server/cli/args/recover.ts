@@ -15,7 +15,7 @@ const OWN_FLAGS = {
   showSecrets: toggle('--show-secrets', 'Include Secrets, with their values'),
   skipUnreadable: SKIP_DAMAGE,
   verbose: toggle('--verbose', 'Name every object on standard error'),
-  yes: toggle('-y, --yes', 'Do not ask before etcd replays many revisions'),
+  yes: toggle('-y, --yes', 'Do not ask before etcd replays old revisions'),
 };
 
 const FLAGS = {

@@ -15,7 +15,7 @@ import { badRequest } from '../failures';
 import { parseKey } from './openObject';
 
 const COMPACTED =
-  'etcd has compacted that state. List again, or open a snapshot from before the deletion. To keep the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
+  'etcd has compacted that state. If the object is deleted and its row is still under "Show deleted objects", open that row and save its text before you refresh: it may be the last copy. A snapshot from before the deletion has the whole object. To keep the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
 const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
 
 export async function recoveryDocument(
@@ -44,7 +44,7 @@ export async function recoveryDocument(
   const full = comments(findingLines(recovery, { ...advice, verbose: true }));
   const details = full === comments(findingLines(recovery, advice)) ? '' : full;
   const notes: string[] = [];
-  if (search.deletedEarlier.length > 0) {
+  if (search.deletedEarlier.length > 0 || search.gaps.some(({ kind }) => kind === 'namesakes')) {
     notes.push(
       'For earlier deletions, use "Show deleted objects", or etcd-list recover --revision.',
     );
@@ -52,7 +52,8 @@ export async function recoveryDocument(
 
   if (details !== '') notes.push('The comments at the end name every object and edit.');
   const gap = search.gaps.find((each) => each.kind === 'unsearched');
-  const unsearched = gap?.unsearched ?? search.unsearchedEarlier;
+  const unsearched =
+    gap?.unsearched ?? search.unsearchedEarlier ?? search.otherDeletions?.unsearched;
   return {
     text: `${summary}${comments(notes)}${yaml}${details}`,
     lacksSecrets: plan.missing.some(({ why }) => why === 'secret'),

@@ -56,7 +56,7 @@ function describeRival(rival: RivalVolume, list: ListObjects): string {
 }
 
 function describeOthers(
-  { objects, isPartial }: OtherDeletions,
+  { objects, unsearched }: OtherDeletions,
   options: AccountOptions,
   list: ListObjects,
 ): Item[] {
@@ -67,7 +67,7 @@ function describeOthers(
     labelled('Also deleted in this namespace', list(rest)),
     ...printCommands([...needed, ...rest], options),
   ];
-  if (isPartial) {
+  if (unsearched) {
     items.push("Skipped a long search for the namespace's other deletions. A snapshot shows them.");
   }
 

@@ -105,20 +105,13 @@ function earlierDeletions(
   const { deletedEarlier, unsearchedEarlier, lacksHistory, gaps } = search;
   const missed = deletedEarlier.filter(isMissed).slice(0, MAX_NAMED);
   const isNamed = (each: EarlierDeletion, index: number): boolean =>
-    options.verbose ||
-    index < MAX_NAMED ||
-    missed.includes(each) ||
-    (each.resource === 'namespaces' && each.isReplaced);
+    options.verbose || index < MAX_NAMED || missed.includes(each) || each.isReplaced;
   const lines = deletedEarlier.filter(isNamed).map((each) => {
     const note = each.isReplaced ? ' (an earlier object of that name)' : '';
     return `Deleted earlier: --revision=${each.revision} includes ${list([each])}${note}`;
   });
   const rest = deletedEarlier.filter((each, index) => !isNamed(each, index));
-  lines.push(
-    labelled('Also deleted earlier', list(rest.filter(({ isReplaced }) => !isReplaced))),
-    labelled('Also earlier objects of the same name', list(rest.filter((each) => each.isReplaced))),
-    describeAdvice(deletedEarlier),
-  );
+  lines.push(labelled('Also deleted earlier', list(rest)), describeAdvice(deletedEarlier));
   if (deletedEarlier.length > 0) {
     lines.push(
       'An earlier revision also undoes later changes, such as a new password, and lacks newer objects.',

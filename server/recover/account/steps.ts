@@ -1,8 +1,9 @@
 /** The steps of a recovery. We cannot see the cluster, so no command may harm it in any state. */
 import { keepSlashes, programWord } from '#common/shell/shellWord';
 import { userShell } from '#common/shell/userShell';
+import { utcClock, utcDay } from '#common/text/utcTime';
 import { dns1123LabelErrors } from '#engine/kube/selectors/index';
-import type { ObjectName } from '../found';
+import type { Namesake, ObjectName } from '../found';
 import { JOBS, WORKLOADS } from '../planRecovery';
 import type { Recovery } from '../recover';
 import { builtInKindOf, isMissed, lacksNeeded } from '../verdict';
@@ -129,6 +130,25 @@ function namedVolumes(recovery: Recovery): string[] {
     ...search.rivalVolumes.map(({ name }) => name),
     ...search.deletedEarlier.map(({ volume = '' }) => volume),
   ]).filter((name) => !search.foreignVolumes?.includes(name));
+}
+
+/** The step that prints one of several objects of the same name, with a command for each. */
+export function chooseStep(namesakes: readonly Namesake[], options: AccountOptions): Step {
+  const items = namesakes.flatMap(({ revision, createdAt, isDeleted, isSecret }): Item[] => {
+    const which = isDeleted ? `Deleted after revision ${revision}` : 'The one that exists';
+    const age =
+      createdAt === undefined ? '' : `, created ${utcDay(createdAt)} ${utcClock(createdAt)} UTC`;
+
+    // Without the flag, the file of a Secret would be empty.
+    const hasSecrets = options.hasSecrets || isSecret;
+    const print = recoverIntoNewFile(options.query, revision, { ...options, hasSecrets });
+    return [`${which}${age}:`, print];
+  });
+  return {
+    number: STEP.print,
+    heading: 'Print the one that you want, and follow its summary',
+    items,
+  };
 }
 
 /** The steps after the first, for a file that may be created. */

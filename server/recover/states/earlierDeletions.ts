@@ -1,21 +1,21 @@
 /** Names the deleted objects that a recovery leaves out, so that the user can go further back. */
 import { textAt } from '#engine/lists/targets/jsonFields';
 import type { RawKey } from '#engine/sources/history/keyPlaces';
-import type { EarlierDeletion, FoundObject, FoundObjects } from '../found';
+import type { EarlierDeletion, FoundObjects } from '../found';
 import { whyLeftOut } from '../manifests/whyLeftOut';
+import { holdsData } from '../verdict';
 import { CLAIMS, VOLUMES } from './claims';
+import { hasOtherContent } from './namesakes';
 import type { State, StateFinder } from './stateFinder';
 import type { Deletions } from './timeline';
 
-/** A new object of the same name does not have the old one's data. */
-const WITH_DATA = [CLAIMS, 'namespaces'];
 /** Kubernetes deletes these all the time. A claim brings its volume. */
 const NOT_NAMED = ['events', 'endpoints', 'leases', VOLUMES];
 
 export async function findEarlierDeletions(
   finder: StateFinder,
   searches: readonly Deletions[],
-  found: ReadonlyMap<RawKey, Pick<FoundObject, 'value' | 'revision'>>,
+  found: ReadonlyMap<RawKey, State>,
   namespace: State | undefined,
 ): Promise<Pick<FoundObjects, 'deletedEarlier' | 'unsearchedEarlier'>> {
   const earlier = new Map<RawKey, EarlierDeletion>();
@@ -24,13 +24,9 @@ export async function findEarlierDeletions(
     const name = finder.nameOf(key);
     if (name.resource === '' || NOT_NAMED.includes(name.resource) || earlier.has(key)) continue;
 
+    // The found object is this one, in a state from before its deletion.
     const namesake = found.get(key);
-
-    // A found object of the same name covers this deletion, unless it is a newer claim or
-    // Namespace: that lacks the old data.
-    if (namesake && (!WITH_DATA.includes(name.resource) || namesake.revision < write.revision)) {
-      continue;
-    }
+    if (namesake && namesake.revision < write.revision) continue;
 
     const kv = write.before();
     if (kv === undefined) continue;
@@ -42,12 +38,16 @@ export async function findEarlierDeletions(
     const volume = name.resource === CLAIMS ? textAt(finder.peek(kv), 'spec', 'volumeName') : '';
 
     // A claim that was recovered before has its old disk again.
-    if (volume !== '' && textAt(namesake?.value, 'spec', 'volumeName') === volume) continue;
+    const newerVolume = namesake && textAt(finder.peek(namesake.kv), 'spec', 'volumeName');
+    if (volume !== '' && newerVolume === volume) continue;
 
-    const { revision } = await finder.beforeDeletion(kv, write.revision - 1);
+    const state = await finder.beforeDeletion(kv, write.revision - 1);
+    const mayBeCovered = namesake !== undefined && !holdsData(name);
+    if (mayBeCovered && !hasOtherContent(finder, state, namesake)) continue;
+
     earlier.set(key, {
       ...name,
-      revision,
+      revision: state.revision,
       createRevision: Number(kv.createRevision),
       isReplaced: namesake !== undefined,
       isOfEarlierNamespace: write.revision < (namespace?.kv.createRevision ?? 0),

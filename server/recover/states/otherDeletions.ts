@@ -8,7 +8,7 @@ import type { EarlierDeletion, FoundObject, OtherDeletions } from '../found';
 import { JOBS, WORKLOADS } from '../planRecovery';
 import { CLAIMS, keyOf } from './claims';
 import { findEarlierDeletions } from './earlierDeletions';
-import type { StateFinder } from './stateFinder';
+import type { State, StateFinder } from './stateFinder';
 import { rawKey } from './timeline';
 
 /** The fields of a Pod's spec that hold a name, or an object with a `name`, and their resource. */
@@ -31,7 +31,7 @@ export async function findOtherDeletions(
 
   // Search up to the latest revision, since the others may have gone after the object.
   const { latest } = finder.window;
-  const { writes, unsearched } = await timeline.deletions(finder.root, latest, { asks: false });
+  const { writes, unsearched } = await timeline.deletions(finder.root, latest);
 
   // A claim that a Pod still uses is only terminating.
   const claims = await timeline.list(keyOf(finder, CLAIMS, namespace, ''), latest);
@@ -47,10 +47,10 @@ export async function findOtherDeletions(
   });
   const keys = [...new Set(candidates.map(({ key }) => key))];
   await sideBySide(keys, (key) => timeline.preload(key, latest));
-  const madeAgain = new Map<RawKey, Pick<FoundObject, 'value' | 'revision'>>();
+  const madeAgain = new Map<RawKey, State>();
   for (const key of keys) {
     const state = await finder.existing(key, latest);
-    if (state) madeAgain.set(key, { value: finder.peek(state.kv), revision: latest });
+    if (state) madeAgain.set(key, state);
   }
 
   const others = await findEarlierDeletions(finder, [{ writes: candidates }], madeAgain, undefined);
@@ -60,7 +60,7 @@ export async function findOtherDeletions(
     ...each,
     isNeeded: each.resource === CLAIMS || used.has(`${each.resource}/${each.name}`),
   }));
-  return { objects, isPartial: unsearched !== undefined };
+  return { objects, unsearched };
 }
 
 /** The objects that a spec refers to, such as ConfigMaps and Secrets, each as `RESOURCE/NAME`. */

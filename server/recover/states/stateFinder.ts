@@ -9,6 +9,7 @@ import {
   rootBytes,
   type Resource,
 } from '#engine/kube/resources/resources';
+import { textAt } from '#engine/lists/targets/jsonFields';
 import type { Unsearched } from '#protocol/reports/history';
 import { withObject } from '#engine/sources/history/compareStates';
 import { KeyPlaces, type RawKey } from '#engine/sources/history/keyPlaces';
@@ -62,6 +63,12 @@ export class StateFinder {
   /** What can be read of an object that is not printed, even if it has unknown fields. */
   peek(kv: KeyValue): JsonObject | undefined {
     return withObject(kv, this.etcd, (object) => toPrintable(object, kv).value);
+  }
+
+  /** In ms since 1970. Undefined if the object does not say. */
+  creationTime(kv: KeyValue): number | undefined {
+    const time = Date.parse(textAt(this.read(kv).value, 'metadata', 'creationTimestamp'));
+    return Number.isNaN(time) ? undefined : time;
   }
 
   noteGap(kind: 'notFound' | 'compacted', key: RawKey): void {

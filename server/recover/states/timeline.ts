@@ -125,17 +125,17 @@ export class Timeline {
   }
 
   /** The deletions of a key, or below one that ends in a slash, up to a revision. Newest first. */
-  async deletions(path: RawKey, upTo: number, { asks = true } = {}): Promise<Deletions> {
+  async deletions(path: RawKey, upTo: number): Promise<Deletions> {
     // Each watch replays to the latest revision, so one search of a prefix serves every `upTo`.
     const end = path.endsWith('/') ? Infinity : upTo;
     const id = `${end} ${path}`;
-    const found = this.searched.get(id) ?? (await this.searchDeletions(path, end, asks));
+    const found = this.searched.get(id) ?? (await this.searchDeletions(path, end));
     this.searched.set(id, found);
     return { ...found, writes: found.writes.filter(({ revision }) => revision <= upTo) };
   }
 
   /** Does the search for `deletions`: in a snapshot's writes, or by replaying the history of a live etcd. */
-  private async searchDeletions(path: RawKey, upTo: number, asks: boolean): Promise<Deletions> {
+  private async searchDeletions(path: RawKey, upTo: number): Promise<Deletions> {
     const isPrefix = path.endsWith('/');
     const isAtPath = (key: RawKey): boolean => (isPrefix ? key.startsWith(path) : key === path);
     const selects = (write: Write): boolean =>
@@ -156,8 +156,6 @@ export class Timeline {
     try {
       return await searchLive(this.etcd.reader, {
         ...this.search,
-        // An earlier answer still counts.
-        ...(!asks && { ask: async () => (await this.answer) === true }),
         keys,
         limit,
         selects,

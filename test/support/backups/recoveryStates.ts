@@ -105,6 +105,60 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     expect(states(old)).toEqual(['a old']);
   });
 
+  test('chooses none of several objects of one name, unless their content is the same', async (c) => {
+    const [path, query] = ['secrets/shop/db', { resource: 'secret', name: 'db' }];
+    const choices = async () => {
+      const found = await c.find(query);
+      const gap = found.gaps.find((each) => each.kind === 'namesakes');
+      return (
+        gap?.namesakes.map(({ revision, isDeleted }) => [revision, isDeleted]) ?? states(found)
+      );
+    };
+    await c.put(path, 'old', { uid: '1' });
+    await c.remove(path);
+    const old = await c.put(path, 'old', { uid: '2' });
+    expect(await choices()).toEqual(['db old']);
+
+    await c.mark(path);
+    await c.remove(path);
+    const made = await c.put(path, 'new');
+    const earlierOnes = [old, old - 2].map((revision) => [revision, true]);
+    expect(await choices()).toEqual([[made, false], ...earlierOnes]);
+    expect(states(await c.find(query))).toEqual([]);
+    expect(states(await c.find({ ...query, revision: BigInt(old) }))).toEqual(['db old']);
+    expect(states(await c.find({ ...query, revision: BigInt(made) }))).toEqual(['db new']);
+
+    await c.remove(path);
+    expect(await choices()).toEqual([[made, true], ...earlierOnes]);
+  });
+
+  test('finds the namesakes of an object outside namespaces', async (c) => {
+    await c.put(VOLUME, 'old');
+    await c.remove(VOLUME);
+    await c.put(VOLUME, 'new');
+    expect((await c.find({ resource: 'pv', name: 'disk' })).gaps).toMatchObject([
+      { kind: 'namesakes' },
+    ]);
+  });
+
+  const rollout = (number: string) => ({
+    annotations: { 'deployment.kubernetes.io/revision': number },
+  });
+  const finished = { status: { conditions: [{ type: 'Complete', status: 'True' }] } };
+
+  test('ignores a namesake that had finished, or differs only in what the cluster wrote', async (c) => {
+    await c.put(NAMESPACE);
+    await c.put('deployments/shop/a', 'good', rollout('7'), { status: { replicas: 3 } });
+    await c.put('jobs/shop/a', 'old', {}, finished);
+    await c.remove('deployments/shop/a', 'jobs/shop/a');
+    await c.put('deployments/shop/a', 'good', rollout('1'));
+    await c.put('jobs/shop/a');
+    for (const resource of ['deploy', 'job']) {
+      expect(states(await c.find({ resource, name: 'a' }))).toEqual(['a good']);
+    }
+    expect(earlier(await c.find())).toEqual([]);
+  });
+
   test('finds the first state of an object that was being deleted from the start', async (c) => {
     const revision = await c.mark('configmaps/shop/a');
     await c.mark('configmaps/shop/a');
@@ -120,7 +174,9 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     const revision = BigInt(await c.put('configmaps/shop/a', 'new'));
     await c.put('configmaps/shop-2/c');
     const found = await c.find({ resource: 'cm' });
-    expect([states(found), earlier(found)]).toEqual([['a new', 'b good'], []]);
+    expect(states(found)).toEqual(['a new', 'b good']);
+    const replaced = found.deletedEarlier.filter(({ isReplaced }) => isReplaced);
+    expect(replaced.map(({ name }) => name)).toEqual(['a', 'b']);
     const pinned = await c.find({ resource: 'cm', revision });
     expect([states(pinned), pinned.deletedEarlier[0]?.name]).toEqual([['a new'], 'b']);
   });
@@ -229,9 +285,9 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
   test('names a deleted claim although an empty one has replaced it', async (c) => {
     const revision = await c.put(CLAIM, 'good', OWNED);
     await c.remove(CLAIM);
-    await c.put(CLAIM, 'new');
+    await c.put(CLAIM);
     const found = await c.find({ resource: 'pvc', name: 'data' });
-    expect([states(found), earlier(found)]).toEqual([['data new'], [['data', revision]]]);
+    expect([states(found), earlier(found)]).toEqual([['data good'], [['data', revision]]]);
   });
 
   test('brings the claims of Pods, CronJobs and Deployments', async (c) => {
@@ -325,7 +381,7 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
   });
 
   test('names the other volume of a claim that was made again', async (c) => {
-    const queries = [{}, { resource: 'pvc', name: 'data' }, { resource: 'deploy', name: 'w' }];
+    const queries = [{}, { resource: 'pvc' }, { resource: 'deploy', name: 'w' }];
     const check = async (expected: unknown[], more = {}) => {
       for (const query of queries) {
         expect(rivals(await c.find({ ...query, ...more }))).toEqual(expected);

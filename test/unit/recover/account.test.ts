@@ -232,9 +232,9 @@ it('keeps the deletions of an earlier namespace apart, and marks earlier objects
     [
       '  Deleted earlier: --revision=25 includes secret/b',
       '  Deleted earlier: --revision=22 includes persistentvolumeclaim/data (an earlier object of that name)',
+      '  Deleted earlier: --revision=21 includes configmap/again (an earlier object of that name)',
       '  Deleted earlier: --revision=20 includes namespace/shop (an earlier object of that name)',
       '  Also deleted earlier: secret/c',
-      '  Also earlier objects of the same name: configmap/again',
     ].join('\n'),
   );
   const noClaim = deletedEarlier.filter(({ name }) => name !== 'data');
@@ -733,9 +733,7 @@ describe('what the user must check', () => {
     const map = { ...deleted('ConfigMap', 'a', 30), isNeeded: false };
     const secret = { ...deleted('Secret', 'b', 20), isNeeded: true };
     const commands = (...objects: (typeof map)[]) =>
-      text([web], { otherDeletions: { objects, isPartial: false } }).match(
-        /recover .*(?= SOURCE)/g,
-      );
+      text([web], { otherDeletions: { objects } }).match(/recover .*(?= SOURCE)/g);
     expect(commands(map, secret)).toEqual([
       'recover secrets b -n shop --revision=20 --show-secrets',
       'recover configmaps a -n shop --revision=30',
@@ -750,7 +748,7 @@ describe('what the user must check', () => {
       ...deleted('RoleBinding', name, 30),
       isNeeded: false,
     }));
-    const account = text([web], { otherDeletions: { objects, isPartial: false } });
+    const account = text([web], { otherDeletions: { objects } });
     const fileName: unknown = expect.stringMatching(/^recovered-30-[\da-f]+\.yaml$/);
     expect([...new Set(account.match(/(?<= > ).*/g))]).toEqual([fileName, fileName]);
   });

@@ -136,17 +136,18 @@ describe("the other deletions of a named object's namespace", () => {
     ]);
   });
 
-  it('are skipped without a question if etcd must replay much', async () => {
+  it('need consent if etcd must replay much', async () => {
     const { web, claim, remove, run, store } = await startCluster();
     await claim('disk');
     await remove(CLAIM);
     store.putAll(utf8('/busy'), Array<Uint8Array>(6000).fill(utf8('1')));
     await web();
-    const ask = vi.fn(() => Promise.resolve(true));
-    const { verdict, text } = await run(WEB, { ask });
-    expect([verdict, ask.mock.calls]).toEqual(['complete', []]);
+    const { verdict, text } = await run({ ...WEB, revision: store.revision });
+    expect(verdict).toBe('complete');
     expect(text).toContain('Skipped a long search');
-    const confirmed = await run(WEB, { confirmed: true });
+    const ask = vi.fn(() => Promise.resolve(true));
+    const confirmed = await run(WEB, { ask });
+    expect(ask).toHaveBeenCalledTimes(1);
     expect(confirmed.verdict).toBe('needsCheck');
     expect(confirmed.text).not.toContain('Skipped');
   });

@@ -48,6 +48,28 @@ it.each(['notConfirmed', 'earlierObjects'])(
   },
 );
 
+it.each([
+  [undefined, [false], 'Did not search the history on prod.'],
+  ['Search', [false, true], 'Found no deleted pods on prod.'],
+])('asks at once if nothing can be shown without a replay: %s', async (answer, sent, message) => {
+  const unsearched = { upTo: '9000', revisions: 8999, reason: 'notConfirmed' };
+  const request = vi
+    .fn()
+    .mockResolvedValueOnce({ ...history, unsearched })
+    .mockResolvedValue(history);
+  const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
+  window.showWarningMessage.mockResolvedValue(answer);
+  await new HistoryView({ request }, { status }, { showChange: vi.fn() }).show({
+    handle,
+    resource: 'pods',
+  });
+  expect(window.showWarningMessage).toHaveBeenCalledTimes(1);
+  expect(request.mock.calls.map(([, params]: unknown[]) => params)).toMatchObject(
+    sent.map((confirmed) => ({ confirmed })),
+  );
+  expect(treeView.message.slice(0, message.length)).toBe(message);
+});
+
 it('starts with the damage of a snapshot and gives no all-clear, also after Refresh', async () => {
   const request = vi.fn().mockResolvedValue({ ...history, isLive: false });
   const damage = 'It is damaged. Lost revisions: 7 to 9.';

@@ -249,7 +249,7 @@ describe('comparing two revisions', () => {
     const [, left, right, title] = commands.executeCommand.mock.lastCall ?? [];
     const texts = () =>
       [left, right].map((uri) => documents.provideTextDocumentContent(uri as Uri) as string);
-    return { title, texts };
+    return { documents, title, texts };
   }
 
   it('shows the older one on the left', async () => {
@@ -283,6 +283,16 @@ describe('comparing two revisions', () => {
       wholeText: `time: ${revision}`,
     }));
     expect(texts()).toEqual(['time: 8', 'time: 9']);
+  });
+
+  it('reveals both sides for the command, which names only one', async () => {
+    const { documents, texts } = await compare(({ reveal }) => ({ ...object, masked: !reveal }));
+    await documents.reveal(String(commands.executeCommand.mock.lastCall?.at(2)));
+    expect(
+      texts()
+        .join('')
+        .match(/are revealed/g),
+    ).toHaveLength(2);
   });
 
   it('masks a Secret, and reveals both sides when asked', async () => {

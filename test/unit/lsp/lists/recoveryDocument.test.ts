@@ -139,6 +139,14 @@ it('replays many revisions only if the user agreed', async () => {
   expect((await recover({ namespace: 'shop' })).toReplay).toBe(0);
 });
 
+it("asks to search for the other deletions of a row's namespace", async () => {
+  const { etcd, put, remove, recover } = await start();
+  put('ConfigMap', 'a');
+  const deleted = await remove(keyOf('ConfigMap', 'a'));
+  etcd.store.putAll(utf8('/busy'), Array<Uint8Array>(6000).fill(utf8('1')));
+  expect((await recover(deleted)).toReplay).toBeGreaterThan(6000);
+});
+
 it('refuses a key that is no object, a compacted state, and another connection', async () => {
   const { etcd, client, put, remove, recover } = await start();
   const sentence = async (subject: RecoverySubject) =>
@@ -149,7 +157,7 @@ it('refuses a key that is no object, a compacted state, and another connection',
   const deleted = await remove(keyOf('ConfigMap', 'a'));
   const handle = takeHandle(await client.request('etcdList/status', null));
   etcd.store.compact(etcd.store.revision);
-  expect(await sentence(deleted)).toMatch(/open a snapshot from before the deletion.*Retain/);
+  expect(await sentence(deleted)).toMatch(/save its text.*snapshot from before.*Retain/);
   await connectTo(client, etcd.endpoint);
   await expect(recover(deleted, { handle })).rejects.toThrow('connection changed');
 });

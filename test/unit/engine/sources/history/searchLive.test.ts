@@ -1,6 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
-import { EtcdError } from '#engine/etcd/errors';
 import type { MemberStatus } from '#engine/etcd/interfaces';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { Search } from '#engine/sources/history/search';
@@ -85,15 +84,18 @@ describe('a denied status', () => {
   const denied = scriptedError('permissionDenied');
   const status = () => Promise.reject(denied);
 
-  it('limits the unasked replay to a few revisions', async () => {
+  it('allows no unasked replay', async () => {
     const search = searchOfApp();
     const { unsearched } = await searchLive(overriding(await readerAt(100), { status }), search);
-    expect([unsearched?.reason, search.cost.replayedRevisions]).toEqual(['notConfirmed', 30]);
+    expect([unsearched?.reason, search.cost.replayedRevisions]).toEqual(['notConfirmed', 0]);
   });
 
   it('relies on progress only if the user may not watch all keys', async () => {
     const { watch, calls } = scriptedWatches([{ opened: denied }, { steps: [progress(10n)] }]);
-    await searchLive(overriding(await readerAt(10), { status, watch }), searchOfApp());
+    await searchLive(overriding(await readerAt(10), { status, watch }), {
+      ...searchOfApp(),
+      confirmed: true,
+    });
     expect(calls.map(({ request }) => request.key)).toEqual([Uint8Array.of(0), utf8('/app/')]);
   });
 
@@ -106,23 +108,15 @@ describe('a denied status', () => {
 
 describe('a long past', () => {
   /** Every watch reaches the latest revision without an event. Only `/app/kept` exists. */
-  async function searchIn(
-    revisions: number,
-    more: Partial<Search> = {},
-    dbSizeInUseBytes = 1n,
-    olderKeys: bigint | EtcdError = 0n,
-  ) {
+  async function searchIn(revisions: number, more: Partial<Search> = {}, dbSizeInUseBytes = 1n) {
     const revision = BigInt(revisions + 1);
     const kept = { ...scriptedValue('/app/kept', new Map()), modRevision: revision };
     const { reader } = scriptedEtcd({
       watch: scriptedWatches([{ steps: [progress(revision)] }]).watch,
       range: (request) => {
-        const countsAll = request.key[0] === 0 && request.revision === 1n;
-        const count = countsAll ? olderKeys : 0n;
-        if (count instanceof EtcdError) return Promise.reject(count);
         const exists = request.revision === revision && Buffer.from(kept.key).equals(request.key);
         const kvs = exists ? [kept] : [];
-        return Promise.resolve({ kvs, count, more: false, revision, bytes: 0, endpoint: '' });
+        return Promise.resolve({ kvs, count: 0n, more: false, revision, bytes: 0, endpoint: '' });
       },
     });
     const status = () => Promise.resolve({ version: '3.6.0', dbSizeInUseBytes } as MemberStatus);
@@ -140,32 +134,21 @@ describe('a long past', () => {
     expect(await searchIn(6000, { confirmed: true })).toEqual([undefined, 500 + 5000 + 6000]);
   });
 
-  it('needs the agreement sooner in a large database', async () => {
-    expect(await searchIn(1000)).toEqual([undefined, 500 + 1000]);
-    expect(await searchIn(1000, {}, 10n ** 9n, 200_000n)).toEqual(['notConfirmed', 500]);
+  const LARGE = 25_000_001n;
+
+  it('needs the agreement for any replay in a large database', async () => {
+    expect(await searchIn(1000, {}, LARGE - 1n)).toEqual([undefined, 500 + 1000]);
+    expect(await searchIn(1, {}, LARGE)).toEqual(['notConfirmed', 0]);
+    expect(await searchIn(0, {}, LARGE)).toEqual([undefined, 0]);
   });
 
-  it('needs the agreement for a few large revisions', async () => {
-    const bytes = 900n * 500_000n;
-    expect(await searchIn(900, {}, bytes)).toEqual(['notConfirmed', 100]);
-    expect(await searchIn(900, answer(true), bytes)).toEqual([undefined, 100 + 900]);
-  });
-
-  it('needs no agreement if older keys fill the database', async () => {
-    expect(await searchIn(900, {}, 450_000_000n, 100_000n)).toEqual([undefined, 500 + 900]);
-  });
-
-  it('asks sooner if the user may not count all keys, and fails on other errors', async () => {
-    const searchWith = (code: EtcdError['code']) =>
-      searchIn(900, {}, 450_000_000n, new EtcdError({ code, message: code, endpoint: '' }));
-    expect(await searchWith('permissionDenied')).toEqual(['notConfirmed', 100]);
-    await expect(searchWith('deadline')).rejects.toMatchObject({ code: 'deadline' });
-  });
-
-  it('does not count the keys of a small database, or if there is nothing to replay', async () => {
-    const failure = new EtcdError({ code: 'deadline', message: 'counted', endpoint: '' });
-    expect(await searchIn(900, {}, 50_000_000n, failure)).toEqual([undefined, 500 + 900]);
-    expect(await searchIn(0, {}, 450_000_000n, failure)).toEqual([undefined, 0]);
+  it.each([
+    [6000, 6000, [undefined, 500 + 5000 + 6000]],
+    [50_001, 5000, ['tooMany', 500 + 5000]],
+  ])('asks once for all steps of %i revisions', async (revisions, longest, result) => {
+    const ask = vi.fn(() => Promise.resolve(true));
+    expect(await searchIn(revisions, { ask }, LARGE)).toEqual(result);
+    expect(ask.mock.calls).toEqual([[longest]]);
   });
 
   it('is never replayed above the limit', async () => {
@@ -175,5 +158,9 @@ describe('a long past', () => {
 
   it('is not offered for the earlier objects of an existing key', async () => {
     expect(await searchIn(1000, { ...existing, ...answer(true) })).toEqual(['earlierObjects', 500]);
+    expect(await searchIn(9, { ...existing, ...answer(true) }, LARGE)).toEqual([
+      'earlierObjects',
+      0,
+    ]);
   });
 });

@@ -1,0 +1,69 @@
+/** Tells objects of the same name apart: a chart makes a deleted Secret again, with another password. */
+import { isDeepStrictEqual } from 'node:util';
+import { unlessEmpty } from '#engine/kube/convert/edit';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { Namesake } from '../found';
+import { objectAt, without } from '../manifests/fields';
+import { makeSafe } from '../manifests/makeSafe';
+import { whyLeftOut } from '../manifests/whyLeftOut';
+import type { State, StateFinder } from './stateFinder';
+import { rawKey } from './timeline';
+
+/** Kubernetes counts rollouts here, and starts again for a new Deployment. */
+const ROLLOUT_NUMBER = 'deployment.kubernetes.io/revision';
+
+/**
+ * Whether a deleted object would be printed otherwise than the one that took its name. False if the
+ * newer one cannot be read, since it is then not printed.
+ */
+export function hasOtherContent(finder: StateFinder, deleted: State, newer: State): boolean {
+  const content = readContent(finder, newer);
+  return content !== undefined && !isDeepStrictEqual(content, readContent(finder, deleted));
+}
+
+/** The object without what the cluster chose for it, such as its uid and status. */
+function readContent(finder: StateFinder, { kv }: State): unknown {
+  const { value, kind, isCustom } = finder.read(kv);
+  if (value === undefined) return undefined;
+
+  const { manifest } = makeSafe(value, isCustom ? '' : kind);
+  const metadata: JsonObject = objectAt(manifest, 'metadata');
+  const annotations = unlessEmpty(without(objectAt(metadata, 'annotations'), [ROLLOUT_NUMBER]));
+  return { ...manifest, metadata: { ...metadata, annotations } };
+}
+
+/**
+ * The object in `state`, and the earlier ones of its name that had other content. Empty if there are
+ * none. Notes a gap if the object exists, and the history was not searched to its start.
+ */
+export async function findNamesakes(finder: StateFinder, state: State): Promise<Namesake[]> {
+  const created = Number(state.kv.createRevision);
+  if (created <= finder.window.oldest) return [];
+
+  // The search for a namespace's other deletions reads the root too, so one replay serves both.
+  const key = rawKey(state.kv);
+  const name = finder.nameOf(key);
+  const path = name.namespace === '' ? key.slice(0, key.lastIndexOf('/') + 1) : finder.root;
+  const { writes, unsearched } = await finder.timeline.deletions(path, created);
+  const exists = state.revision === finder.window.latest;
+  if (exists) finder.noteUnsearched(unsearched);
+
+  const others: State[] = [];
+  for (const deletion of writes.filter((write) => write.key === key)) {
+    const earlier = await finder.deletedState(deletion);
+    if (earlier === undefined) continue;
+
+    const object = { ...name, ...finder.read(earlier.kv), revision: earlier.revision };
+    const isPrintable = whyLeftOut({ ...object, reason: 'object' }) === undefined;
+    if (isPrintable && hasOtherContent(finder, earlier, state)) others.push(earlier);
+  }
+
+  if (others.length === 0) return [];
+
+  return [state, ...others].map(({ kv, revision }) => ({
+    revision,
+    createdAt: finder.creationTime(kv),
+    isDeleted: revision < finder.window.latest,
+    isSecret: finder.read(kv).isSecret,
+  }));
+}
