@@ -184,7 +184,7 @@ export const probeHelp: HelpText = {
 Shows the version, role and alarms of each endpoint. To find out about RangeStream, it reads one key
 as a stream. The answer is supported, not supported, or unknown with the reason.
 
-Name all members in --endpoints: it warns if they have different revisions at the same raft index.`,
+Name all members in --endpoints: it fails if they have different revisions at the same raft index.`,
 };
 
 export const doctorHelp: HelpText = {
