@@ -60,7 +60,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
         ...NEW.slice(1).map((id) => checkoutPod(id, 'ContainerCreating')),
       ]);
       await panel.frame.getByText(/^246 changes read · 6 matched · /).waitFor();
-      await panel.grid.getByRole('gridcell', { name: /^metadata\.deletionTimestamp/ }).waitFor();
+      await panel.grid.getByRole('gridcell', { name: /metadata\.deletionTimestamp/ }).waitFor();
       await code.screenshot('watch', code.page.locator('.part.editor'));
       await panel.footerSays(/^8 rows · complete · watching/);
       await panel.grid.locator('[data-change]').first().waitFor({ state: 'detached' });
