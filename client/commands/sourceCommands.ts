@@ -7,6 +7,7 @@ import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
+import { scopeOfRow } from '../explorer/nodes';
 import { refused } from '../lsp/failure';
 import { chooseConnection, chooseKubeconfig, chooseSource } from './choices';
 import type { Services } from './services';
@@ -132,7 +133,8 @@ export class SourceCommands {
 
   private async showUsage(row: unknown): Promise<void> {
     const source = await this.openToRead(row, 'Show what fills etcd');
-    if (source) await this.services.usage.show(source);
+    const scope = scopeOfRow(row, this.services.status.status);
+    if (source) await this.services.usage.show(scope ? { ...source, scope } : source);
   }
 
   /** The source of the row, the open one, or else the one that the user picks. */

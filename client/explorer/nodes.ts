@@ -11,6 +11,7 @@ import type { QueryToExplain } from '#protocol/queries/queryToExplain';
 import { coverageText, nameErrors } from '#protocol/connections/members';
 import { sameSource, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
+import type { RowList } from '#protocol/reports/usage';
 import { DEMO, type KnownSource } from '../connections/knownSource';
 
 export interface ConnectionNode extends KnownSource {
@@ -282,6 +283,15 @@ export function withContextNamespace(node: StoredNode, status: ConnectionStatus)
   const namespace = status.state === 'connected' ? status.contextNamespace : undefined;
   const mayBeLimited = node.namespaced && node.keys === undefined;
   return mayBeLimited && namespace !== undefined ? { ...node, namespace } : node;
+}
+
+/** The objects of a resource's or a namespace's row. Undefined for any other argument of a command. */
+export function scopeOfRow(row: unknown, status: ConnectionStatus): RowList | undefined {
+  const { kind } = (row ?? {}) as Partial<StoredNode>;
+  if (kind !== 'resource' && kind !== 'namespace') return undefined;
+
+  const { resource, namespace } = withContextNamespace(row as StoredNode, status);
+  return { resource, namespace };
 }
 
 /** The query to explain, with the count and the average size that the row shows. */

@@ -89,8 +89,7 @@ export function storedItem(node: StoredNode): TreeItem {
   }
 
   item.iconPath = new ThemeIcon(storedIcon(node));
-  const withKeys = kind === 'namespace' ? 'stored.keys.namespace' : 'stored.keys';
-  item.contextValue = prefix === '' ? 'stored' : withKeys;
+  item.contextValue = prefix === '' ? `stored.${kind}` : `stored.keys.${kind}`;
   if (!hasChildren) {
     item.command = { command: commands.listStored, title: 'List', arguments: [node] };
   }

@@ -11,7 +11,7 @@ import { countingReadsText, type EtcdCost } from '#protocol/costs/etcdCost';
 import { allColumns, columnText, wantedColumns, withFoundInColumn } from '#protocol/rows/columns';
 import { hasSkipped, isServed } from '#protocol/costs/served';
 import { planTexts, yourServerText } from '#protocol/wording/planLines';
-import { uncountedText } from '#protocol/wording/servedText';
+import { keptText, uncountedText } from '#protocol/wording/servedText';
 
 /** Maximum number of rows in one results document. */
 export const MAX_ROWS = 10_000;
@@ -100,7 +100,7 @@ function totalLines(result: Result): string[] {
   if (total === undefined) return [];
 
   const lines = isServed(total)
-    ? [...servedLines(total), ...etcdCostLines(result), uncountedText(total)]
+    ? [...servedLines(total), keptText(total), ...etcdCostLines(result), uncountedText(total)]
     : [...receiptLines(total, result), ...etcdCostLines(result)];
   const token = total.continue === '' ? '' : `continue: ${total.continue}`;
   return [...lines, token].filter((line) => line !== '').map(cellText);

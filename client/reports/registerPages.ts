@@ -7,6 +7,7 @@ import { SourceId } from '#protocol/connections/sources';
 import type { Services } from '../commands/services';
 import type { WaysComparison } from '../compare/comparison';
 import { subjectFormat } from '../metrics/subjectFormat';
+import { UsageSubject } from '../usage/usageSession';
 import { formatOf } from './storedPage';
 
 export function registerPages(services: Services, comparison: WaysComparison): Disposable[] {
@@ -14,7 +15,7 @@ export function registerPages(services: Services, comparison: WaysComparison): D
   const { version } = context.extension.packageJSON as { readonly version: string };
   return [
     overviews.register(version, formatOf(SourceId)),
-    usage.register(version, formatOf(SourceId)),
+    usage.register(version, formatOf(UsageSubject)),
     audits.register(version, formatOf(LogPaths)),
     metrics.pages.register(version, subjectFormat),
     diagnoses.register(version, formatOf(text())),

@@ -1,11 +1,18 @@
 /** Measures a source for the usage page, and runs the page's actions. */
 import { randomUUID } from 'node:crypto';
-import { CancellationTokenSource, commands as vscodeCommands, env } from 'vscode';
+import * as v from 'valibot';
+import {
+  CancellationTokenSource,
+  commands as vscodeCommands,
+  env,
+  type CancellationToken,
+} from 'vscode';
 import { plainText } from '#common/text/escape';
-import { bytesText, counted } from '#common/text/numbers';
+import { bytesText, counted, roughBytes } from '#common/text/numbers';
+import type { WithHandle } from '#protocol/messages/handle';
 import { commands } from '#protocol/names';
-import { fits } from '#protocol/messages/schema';
-import type { SourceId } from '#protocol/connections/sources';
+import { fits, record, type TypeOf } from '#protocol/messages/schema';
+import { SourceId } from '#protocol/connections/sources';
 import {
   remediesOf,
   CopyAction,
@@ -14,19 +21,25 @@ import {
   UsageAction,
   UsageRowAction,
   type OpenedRow,
-  type RowList,
+  RowList,
+  type UsageParams,
   type UsageProgress,
   type UsageReport,
 } from '#protocol/reports/usage';
 import { confirmed } from '../common/notices';
 import type { Connections } from '../connections/connections';
-import { failureOfRequest, refused } from '../lsp/failure';
+import { cancelledFailure, failureOfRequest, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { ObjectDocuments } from '../objects/objectDocuments';
 import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab, type ReportWork } from '../reports/reportSession';
 
+/** A source, or with `scope` one of its resources. */
+export const UsageSubject = v.intersect([SourceId, record({ scope: v.exactOptional(RowList) })]);
+export type UsageSubject = TypeOf<typeof UsageSubject>;
+
 export interface UsageSetup {
+  readonly showPage: (subject: UsageSubject) => Promise<void>;
   readonly lsp: Pick<LspClient, 'request' | 'usageProgress'>;
   readonly connections: Pick<Connections, 'ensureOpen' | 'nameOf'>;
   readonly objects: Pick<ObjectDocuments, 'open' | 'compare'>;
@@ -38,13 +51,18 @@ export class UsageSession extends ReportSession<UsageReport> {
   /** Ends what was started from the rows of this report. */
   private rowWork = new CancellationTokenSource();
   private isExact = false;
+  private readonly source: SourceId;
+  private readonly scope: RowList | undefined;
 
   constructor(
-    private readonly source: SourceId,
+    { scope, ...source }: UsageSubject,
     private readonly setup: UsageSetup,
     tab: ReportTab<UsageReport>,
   ) {
-    super(`What fills etcd: ${plainText(setup.connections.nameOf(source))}`, tab);
+    const subject = scope ? scopeText(scope) : 'etcd';
+    super(`What fills ${subject}: ${plainText(setup.connections.nameOf(source))}`, tab);
+    this.source = source;
+    this.scope = scope;
   }
 
   refresh(): Promise<void> {
@@ -65,6 +83,10 @@ export class UsageSession extends ReportSession<UsageReport> {
   protected async act(message: unknown): Promise<void> {
     if (fits(UsageAction, message)) {
       if (message.kind === 'countAll') return this.measure(false, true);
+
+      if (message.kind === 'measure') {
+        return this.setup.showPage({ ...this.source, scope: message.list });
+      }
 
       await (message.kind === 'list' ? this.list(message.list) : this.readAll());
     } else if (fits(UsageRowAction, message)) {
@@ -108,9 +130,26 @@ export class UsageSession extends ReportSession<UsageReport> {
       progress(`Measuring ${plainText(resource)}${read} (${bytesText(readBytes)} read in all)…`);
     };
 
+    const { scope } = this;
     return followRun(lsp.usageProgress, onStep, (runId) =>
-      lsp.request('etcdList/usage', { runId, handle, ...params }, token),
+      this.request({ runId, handle, ...params, ...(scope && { scope }) }, token),
     );
+  }
+
+  /** Measures, and asks the user first if an API server would send very much. */
+  private async request(
+    params: WithHandle<TypeOf<typeof UsageParams>>,
+    token: CancellationToken,
+  ): Promise<UsageReport> {
+    const { lsp, connections } = this.setup;
+    const report = await lsp.request('etcdList/usage', params, token);
+    if (report.bytesToConfirm === undefined || params.scope === undefined) return report;
+
+    const name = plainText(connections.nameOf(this.source));
+    const question = `Read all ${scopeText(params.scope)} of ${name}? The API server would send about ${roughBytes(report.bytesToConfirm)}.`;
+    if (!(await confirmed(question, 'Read all'))) throw cancelledFailure('Cancelled.');
+
+    return lsp.request('etcdList/usage', { ...params, mayReadLarge: true }, token);
   }
 
   private async readAll(): Promise<void> {
@@ -118,7 +157,8 @@ export class UsageSession extends ReportSession<UsageReport> {
 
     const { keys, bytes } = this.report.unread;
     const name = plainText(this.setup.connections.nameOf(this.source));
-    const question = `Read all values of ${name}? That is ${counted(keys, 'object')}, about ${bytesText(bytes)}.`;
+    const part = this.scope ? `${scopeText(this.scope)} of ` : '';
+    const question = `Read all values of ${part}${name}? That is ${counted(keys, 'object')}, about ${bytesText(bytes)}.`;
     if (await confirmed(question, 'Read all')) await this.measure(true);
   }
 
@@ -136,29 +176,29 @@ export class UsageSession extends ReportSession<UsageReport> {
 
     this.requested.add(id);
     const { token } = this.rowWork;
-    const wholeBytes = (this.report?.tables[0]?.rows ?? []).reduce(
-      (sum, row) => sum + rowBytes(row),
-      0,
+    const row = await this.objectsOf(list, token).then(
+      (objects): OpenedRow => ({ list, objects }),
+      (error: unknown) => ({ list, objects: [], failure: failureOfRequest(error).sentence }),
     );
-    let row: OpenedRow;
-    try {
-      // The page opens the blamed row by itself, and a reload must not read a cluster.
-      if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list)) {
-        throw refused('Refresh the page to read these objects.');
-      }
-
-      const { lsp, connections } = this.setup;
-      const handle = await connections.ensureOpen(this.source, token);
-      const params = { runId: randomUUID(), isExact: this.isExact, scope: list, wholeBytes };
-      const { objects } = await lsp.request('etcdList/usage', { ...params, handle }, token);
-      row = { list, objects };
-    } catch (error) {
-      row = { list, objects: [], failure: failureOfRequest(error).sentence };
-    }
-
     if (token.isCancellationRequested || this.report === null) return;
 
     this.setReport({ ...this.report, opened: [...(this.report.opened ?? []), row] });
+  }
+
+  private async objectsOf(list: RowList, token: CancellationToken): Promise<OpenedRow['objects']> {
+    // The page of this very row has its largest objects already.
+    if (this.scope?.namespace === list.namespace) return this.report?.objects ?? [];
+
+    // The page opens the blamed row by itself, and a reload must not read a cluster.
+    if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list)) {
+      throw refused('Refresh the page to read these objects.');
+    }
+
+    const rows = this.report?.tables[0]?.rows ?? [];
+    const wholeBytes = rows.reduce((sum, row) => sum + rowBytes(row), 0);
+    const handle = await this.setup.connections.ensureOpen(this.source, token);
+    const params = { runId: randomUUID(), isExact: this.isExact, scope: list, wholeBytes, handle };
+    return (await this.request(params, token)).objects;
   }
 
   /** Compares two revisions if the report has them. */
@@ -184,3 +224,7 @@ export class UsageSession extends ReportSession<UsageReport> {
     await (revisions ? objects.compare(params, revisions, token) : objects.open(params, token));
   }
 }
+
+/** Such as `configmaps in web`. */
+const scopeText = ({ resource, namespace }: RowList): string =>
+  plainText(namespace === '' ? resource : `${resource} in ${namespace}`);

@@ -14,6 +14,7 @@ import {
   KEYS_ROW,
   METRICS_FILE,
   NOT_ON_CONTEXT,
+  OBJECTS_ROW,
   QUERY_FILE,
   SNAPSHOT_FILE,
   SOURCE_ROW,
@@ -303,6 +304,8 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     menus: [
       onRow('connections', 'inline@2', SOURCE_ROW),
       onRow('connections', '1_read@1', SOURCE_ROW),
+      onRow('connections', 'inline@2', OBJECTS_ROW),
+      onRow('connections', '1_list', OBJECTS_ROW),
     ],
   },
   openKubeconfig: {

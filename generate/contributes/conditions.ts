@@ -28,4 +28,5 @@ export const DATA_FOLDER = String.raw`explorerResourceIsFolder && ${TRUSTED} && 
 export const CLOSED_ROW = String.raw`(viewItem =~ /^demo\..*closed$/ || viewItem =~ /^(etcd|context|snapshot)\..*closed$/ && ${TRUSTED})`;
 export const SOURCE_ROW = String.raw`(viewItem =~ /^demo\./ || viewItem =~ /^(etcd|context|snapshot)\./ && ${TRUSTED})`;
 export const STORED_ROW = 'viewItem =~ /^stored/';
+export const OBJECTS_ROW = String.raw`viewItem =~ /^stored.*\.(resource|namespace)$/`;
 export const KEYS_ROW = String.raw`viewItem =~ /^stored\.keys/`;

@@ -14,10 +14,11 @@ const NO_USAGE = { findings: [], tables: [], notes: [], objects: [], databases: 
 
 export function registerUsage(router: Router, notify: Notify): void {
   router.handle('etcdList/usage', async (params, { signal, connection: { source } }) => {
-    const { runId, isExact, scope, wholeBytes, mayCountAll = false } = params;
+    const { runId, isExact, scope, wholeBytes, mayCountAll = false, mayReadLarge } = params;
     const onProgress = (resource: string, keys: number, readBytes: number): void =>
       notify('etcdList/usageProgress', { runId, resource, keys, readBytes });
-    const reported = isExact ? undefined : source.reportedUsage?.(signal, { mayCountAll });
+    const readsObjects = isExact || scope !== undefined;
+    const reported = readsObjects ? undefined : source.reportedUsage?.(signal, { mayCountAll });
     if (reported !== undefined) {
       return reported.then(serverUsagePage, (error: unknown) => {
         // Without /metrics, counting takes a list of each resource, so the user must agree first.
@@ -26,13 +27,28 @@ export function registerUsage(router: Router, notify: Notify): void {
       });
     }
 
-    const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
-    return etcdUsagePage(usage, wholeBytes);
+    const confirmLarge = (bytes: number): Promise<void> =>
+      mayReadLarge ? Promise.resolve() : Promise.reject(new UnconfirmedError(bytes));
+    try {
+      const usage = await source.measureUsage({ signal, isExact, scope, onProgress, confirmLarge });
+      return etcdUsagePage(usage, wholeBytes);
+    } catch (error) {
+      if (!(error instanceof UnconfirmedError)) throw error;
+      return { ...NO_USAGE, verdict: [], hasAlarm: false, bytesToConfirm: error.bytes };
+    }
   });
 }
 
-export const serverUsagePage = (usage: ServerUsage): UsageReport =>
-  serverReport(usage, { top: 'page', now: usage.scrapedAt ?? 0 });
+class UnconfirmedError extends Error {
+  constructor(readonly bytes: number) {
+    super('a large read needs confirmation');
+  }
+}
+
+export function serverUsagePage(usage: ServerUsage): UsageReport {
+  const report = serverReport(usage, { top: 'page', now: usage.scrapedAt ?? 0 });
+  return { ...report, verdict: [...report.verdict, 'Select a resource to measure its objects.'] };
+}
 
 export function etcdUsagePage(usage: EtcdUsage, wholeBytes?: number): UsageReport {
   const report = etcdReport(usage, { top: 'page', wholeBytes });

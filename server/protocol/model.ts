@@ -364,6 +364,8 @@ export interface Measure {
   readonly streams: boolean;
   /** The source applies the selectors, so the reply may be smaller than `bytes`. */
   readonly isFiltered?: boolean;
+  /** An API server sends these objects, and we search them. */
+  readonly isServedSearch?: boolean;
 }
 
 export const OpenObjectParams = record({

@@ -115,10 +115,9 @@ export const REQUESTS: readonly SourceRequest[] = [
     ...lists('nodes --skip-unreadable -o name', 'rack-1'),
     context: onlyEtcd('cannot skip unreadable objects'),
   },
-  {
-    ...lists('nodes --contains rack-1 -o name', 'rack-1'),
-    context: onlyEtcd('cannot filter by content'),
-  },
+  lists('nodes --contains rack-1 -o name', 'rack-1'),
+  lists('pods --contains rack-2 -l app -o name', 'pod/search-2'),
+  lists('secrets --contains not-secret -o name', 'no secrets with this text found'),
   {
     ...refuses('cs -o name', 'there is no resource "cs"'),
     context: { why: 'only an API server has what is not stored', text: 'componentstatus/etcd-0' },

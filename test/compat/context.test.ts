@@ -1,5 +1,5 @@
 /** What a list on a context sends, what its receipt says about etcd's pages, and failed reads. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
@@ -200,34 +200,22 @@ describe('an account that may list only Namespaces', () => {
     return cli.run([...words(args), `--kubeconfig=${kubeconfig}`]);
   }
 
-  it.each(['usage', 'usage --yes', 'overview --interval=1s'])(
-    'gets exit code 0 from %s in a pipe',
-    async (args) => {
-      expect(outcome(await run(args))).toBe(0);
-    },
-  );
+  it('gets exit code 0 from usage --yes in a pipe', async () => {
+    expect(outcome(await run('usage --yes'))).toBe(0);
+  });
+
+  it.each(['usage', 'overview --interval=1s'])('gets exit code 1 from %s', async (args) => {
+    expect((await run(args)).code).toBe(contract.exitCodes.failed);
+  });
 
   it('gets their count from usage as JSON and as CSV', async () => {
-    const [json, csv] = await Promise.all([run('usage -ojson'), run('usage -ocsv')]);
+    const [json, csv] = await Promise.all([run('usage --yes -ojson'), run('usage --yes -ocsv')]);
     expect(jsonOf(json)).toMatchObject({ resources: [{ resource: 'namespaces', objects: 1 }] });
     expect(csvRows(csv, contract.csv.usageOfContext)).toContainEqual(
       expect.stringMatching(/^namespaces,1,/),
     );
   });
 });
-
-it.each(['usage', 'overview --interval=1s'])(
-  "%s in a pipe exits with 0 if the account may also list the Pods of its context's namespace",
-  async (args) => {
-    const allowed = ['/api/v1/namespaces', '/api/v1/namespaces/shop/pods'];
-    const { kubeconfig } = await startFakeCluster([namespace('shop'), ...pods], {}, only(allowed));
-    const config = JSON.parse(readFileSync(kubeconfig, 'utf8')) as object;
-    const contexts = [{ name: 'prod', context: { cluster: 'c', user: 'u', namespace: 'shop' } }];
-    writeFileSync(kubeconfig, JSON.stringify({ ...config, contexts }));
-
-    expect(outcome(await cli.run([...words(args), `--kubeconfig=${kubeconfig}`]))).toBe(0);
-  },
-);
 
 it('token check exits with 0 for a token of Events whose own etcd still has its revision', async () => {
   const event = { metadata: { name: 'restart', namespace: 'shop' } };

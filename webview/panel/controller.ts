@@ -298,8 +298,8 @@ export class Controller {
 
     this.show(start.query, check);
 
-    // The query of a later page has run already, and is not in the query bar to be fixed.
-    return isFresh ? check : { ...check, problems: [] };
+    // The query of a later page has run already: it was confirmed, and is not in the query bar to be fixed.
+    return isFresh ? check : { ...check, problems: [], unlimited: false };
   }
 
   /** Shows the result of the check, unless the query has changed since. */

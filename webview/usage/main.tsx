@@ -14,7 +14,7 @@ import { Cards, HealthLine } from '../report/cardView';
 import { Frame, startPage, type PageProps } from '../report/page';
 import { TableView } from '../report/tableView';
 import { AdviceView, Notes, Paragraphs } from '../report/textViews';
-import { ResourceTree, type UsageProps } from './resourceTree';
+import { actionOf, ResourceTree, type UsageProps } from './resourceTree';
 
 function UsagePage(page: PageProps<UsageReport, UsageAction>): VNode {
   const { report, isRunning, send } = page;
@@ -61,6 +61,7 @@ function Body({ report, send }: UsageProps): VNode {
   );
   return (
     <>
+      <Paragraphs texts={report.summary ?? []} />
       <HealthLine checks={health} />
       <Cards findings={findings} buttons={(_, index) => index === lead && compare} onCopy={copy} />
       <Paragraphs texts={[...verdict.slice(1), ...blindSpots]} />
@@ -81,7 +82,11 @@ function Body({ report, send }: UsageProps): VNode {
       {tables.slice(1).map((table) => (
         <section class="part">
           <h2>{table.title}</h2>
-          <TableView table={table} />
+          {table.rows[0]?.item ? (
+            <TableView table={table} action={(row) => actionOf(row, send)} />
+          ) : (
+            <TableView table={table} />
+          )}
         </section>
       ))}
       {!hasQuota && files}

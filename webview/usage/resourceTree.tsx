@@ -25,6 +25,9 @@ const MAX_OBJECTS = 10;
 /** Few namespaces and objects, so that the next resource stays in view. */
 const FIRST_ROWS = [10, 3, 3];
 
+const MEASURE_HINT = 'Press Enter to measure the objects of a resource.';
+const LIST_HINT = 'Press Enter to list a row, open an object, or compare two of its revisions.';
+
 const openedRow = ({ opened }: UsageReport, scope: RowList) =>
   opened?.find(
     ({ list }) => list.resource === scope.resource && list.namespace === scope.namespace,
@@ -64,9 +67,16 @@ function withObjects(row: UsageRow, report: UsageReport): UsageRow {
   return { ...row, children: objects.length > 0 ? objects : [message('No object stands out.')] };
 }
 
-function actionOf({ cells, item }: UsageRow, send: UsageProps['send']): RowAction | undefined {
+export function actionOf(
+  { cells, item }: UsageRow,
+  send: UsageProps['send'],
+): RowAction | undefined {
   const name = cells[0]?.text ?? '';
-  const { list, object } = item ?? {};
+  const { list, measure, object } = item ?? {};
+  if (measure) {
+    return { title: `Measure ${name}`, run: () => send({ kind: 'measure', list: measure }) };
+  }
+
   if (list) return { title: `List ${name}`, run: () => send({ kind: 'list', list }) };
 
   // A deleted object cannot be opened: only its earlier revisions can be compared.
@@ -94,6 +104,9 @@ export function ResourceTree({ report, send }: UsageProps): VNode | null {
   );
   const isBlamed = ({ item, children = [] }: UsageRow): boolean =>
     item?.scope ? isInside(report.blamed, item.scope) : children.some(isBlamed);
+
+  // The namespaces of a single resource are in the report already, so showing them reads nothing.
+  const isOnlyResource = (row: UsageRow): boolean => table.rows.length === 1 && !row.item?.scope;
   const key = (style: string, text: string): VNode => (
     <span>
       <Bar scale={1} segments={[[style, 0, 1]]} />
@@ -128,12 +141,12 @@ export function ResourceTree({ report, send }: UsageProps): VNode | null {
       </div>
       <TableView
         table={table}
-        description="Press Enter to list a row, open an object, or compare two of its revisions."
+        description={table.rows[0]?.item?.measure ? MEASURE_HINT : LIST_HINT}
         rankedColumn={isMostlyHistory ? COLUMN.history : liveColumn}
         firstRows={FIRST_ROWS}
         bar={bar}
         action={(row) => actionOf(row, send)}
-        startsOpen={isBlamed}
+        startsOpen={(row) => isOnlyResource(row) || isBlamed(row)}
         onOpen={({ item }) => {
           if (item?.scope && !openedRow(report, item.scope)) {
             send({ kind: 'readObjects', list: item.scope });

@@ -225,7 +225,10 @@ export const usageHelp: HelpText = {
   # Without access to etcd: ask the API server of a kubeconfig context
   etcd-list usage --context prod
 
-  # The same from a saved scrape of its /metrics
+  # Measure one of its resources, by namespace and owner
+  etcd-list usage configmaps --context prod
+
+  # Read a saved scrape of its /metrics
   etcd-list usage --metrics metrics.txt
 
   # Look into a snapshot, with no etcd running

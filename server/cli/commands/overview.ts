@@ -18,7 +18,7 @@ import { noteCoverage } from '../sources/noteCoverage';
 import { sameSourceCommand } from '../sources/sameSourceCommand';
 import { sourceName, withSource } from '../sources/session';
 import { commandLine } from '../terminal/shell';
-import { lockedOutOptions, tryAllText } from '../usage/lockedOut';
+import { tryAllText } from '../usage/lockedOut';
 
 export async function runOverview(plan: OverviewPlan, context: Context): Promise<ExitCode> {
   const { connection, seconds, anonymize } = plan;
@@ -32,7 +32,6 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
       name: plan.isDemo ? 'the demo cluster' : sourceName(source, connection),
       // A file can be read whole without loading an etcd.
       isExact: connection.snapshot !== undefined,
-      ...lockedOutOptions(plan.output !== 'json', context),
       seconds,
       clock,
       signal,

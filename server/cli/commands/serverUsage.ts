@@ -5,8 +5,9 @@ import { ruleText } from '#engine/scrape/requestsInFlight';
 import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/serverUsage';
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
 import { lacksPermission, LockedOutError } from '#engine/sources/apiServer/client/errors';
+import type { Source } from '#engine/sources/source';
 import { serverReport } from '#diagnosis/usage/serverReport';
-import { describeLostGroups } from '#diagnosis/usage/serverVerdict';
+import { describeLostGroups, resourceToMeasure } from '#diagnosis/usage/serverVerdict';
 import type { ServerUsagePlan } from '../args/usage';
 import { warn, type Context } from '../context';
 import { failAfterAnswer } from '../errors/describeError';
@@ -17,7 +18,8 @@ import { handOver } from '../reports/handOver';
 import { repeatVerdict } from '../reports/repeatVerdict';
 import { sameSourceCommand } from '../sources/sameSourceCommand';
 import { sourceName, withSource } from '../sources/session';
-import { lockedOutOptions, tryAllText } from '../usage/lockedOut';
+import { commandLine } from '../terminal/shell';
+import { noteTryingAll, tryAllText } from '../usage/lockedOut';
 import { printUsage } from '../usage/printUsage';
 import { serverUsageCsv, serverUsageDocument, serverUsageJson } from '../usage/serverFormats';
 
@@ -35,7 +37,9 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
     : readFile(scrapeFile, context));
   if (plan.output === 'csv') for (const gap of describeLostGroups(usage)) warn(context, gap);
   const now = context.clock.now();
-  const report = serverReport(usage, { top, now, isBrief: !verbose });
+  const reported = serverReport(usage, { top, now, isBrief: !verbose });
+  const steps = measureSteps(usage, plan, context);
+  const report = { ...reported, verdict: [...reported.verdict, ...steps] };
   const formats = {
     table: () => printUsage(report, verbose, lineWidth(context.rows)),
     csv: () => serverUsageCsv(usage),
@@ -45,31 +49,50 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
   await context.rows.write(text);
   handOver(context, () => ({ kind: 'usage', document: serverUsageDocument(usage, now) }));
   if (plan.output === 'table') repeatVerdict(text, [report], context);
+  else for (const step of steps) context.notes.line(step);
+}
+
+/** Names the command that measures a resource, if the report does not show the largest one. */
+function measureSteps(usage: ServerUsage, plan: ServerUsagePlan, context: Context): string[] {
+  const resource = resourceToMeasure(usage);
+  if (resource === undefined) return [];
+
+  // A saved scrape does not say which context it came from.
+  const command =
+    plan.scrapeFile === undefined
+      ? sameSourceCommand(['usage', resource], context)
+      : commandLine(['usage', resource, '--context', 'NAME'], context.invocation);
+  return [`To measure a resource, run: ${command}`];
 }
 
 function askServer(plan: ServerUsagePlan, context: Context): Promise<ServerUsage> {
-  const { connection, output, triesAll } = plan;
+  const { connection, triesAll } = plan;
   return withSource(connection, context, async (source) => {
     if (source.reportedUsage === undefined) throw failure('this needs a kubeconfig context');
 
     context.notes.status(`asking ${cellText(sourceName(source, connection))} …`);
     const onCoreError = failAfterAnswer(context);
-    const options = { onCoreError, ...lockedOutOptions(output === 'table' && !triesAll, context) };
+    const options = {
+      onCoreError,
+      ...(triesAll && { mayCountAll: true, onLockedOut: noteTryingAll(context) }),
+    };
     const usage = await source.reportedUsage(context.signal, options).catch((error: unknown) => {
-      throw error instanceof LockedOutError ? lockedOutFailure(error, context) : error;
+      throw error instanceof LockedOutError ? lockedOutFailure(error, source, context) : error;
     });
     context.notes.clearStatus();
     return usage;
   });
 }
 
-function lockedOutFailure(cause: LockedOutError, context: Context): Error {
+function lockedOutFailure(cause: LockedOutError, source: Source, context: Context): Error {
   const refusal = cause.message.replace(/\.$/, '');
   const tryAll = tryAllText(sameSourceCommand(['usage', '--yes'], context));
 
   // No role helps if a gateway blocks the metrics.
   const role = lacksPermission(cause) ? ` This account needs ${ruleText('/metrics')}.` : '';
-  return failure(`${refusal}.${role} ${tryAll}`, { cause });
+  const words = ['usage', 'configmaps', '-n', source.defaultNamespace ?? 'NAMESPACE'];
+  const measureOne = `To measure one resource in your namespace, run: ${sameSourceCommand(words, context)}`;
+  return failure(`${refusal}.${role} ${tryAll}\n${measureOne}`, { cause });
 }
 
 async function readFile(file: string, context: Context): Promise<ServerUsage> {

@@ -1,5 +1,4 @@
 /** The error for a user who named no source, and has no etcd at the default endpoint. */
-import { OWN_FILTERS } from '#common/text/listFilters';
 import { isPrefix } from '#engine/lists/request';
 import type { Plan } from '../args/commandPlan';
 import { DEFAULT_ENDPOINT } from '../args/connection';
@@ -35,10 +34,11 @@ function runsOnContext(plan: Plan | undefined): boolean {
   if (plan === undefined || plan.command === 'history' || plan.command === 'recover') return false;
   if (!('connection' in plan) || plan.connection?.context?.unusedFlags.length !== 0) return false;
   if (plan.command === 'serverUsage') return !plan.ignoresExact;
+  if (plan.command === 'usage') return !isPrefix(plan.scope);
   if (plan.command !== 'get') return true;
 
   const { request, table, keysOnly, explain, revision, serveFrom } = plan;
   if (isPrefix(request) || keysOnly || table.showStorage || revision !== undefined) return false;
   if (explain || request.skipUnreadable || request.stream !== 'auto') return false;
-  return serveFrom.kind === 'etcd' && !OWN_FILTERS.some(({ name }) => request[name]);
+  return serveFrom.kind === 'etcd';
 }

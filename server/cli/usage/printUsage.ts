@@ -1,4 +1,5 @@
-import { LINE_WIDTH } from '#common/text/wrapText';
+import { cellText } from '#common/text/escape';
+import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import type { UsageReport } from '#protocol/reports/usage';
 import { printReport } from '#protocol/reportLayout/printReport';
 
@@ -6,10 +7,12 @@ import { printReport } from '#protocol/reportLayout/printReport';
 export function printUsage(report: UsageReport, isVerbose = false, width = LINE_WIDTH): string {
   const notes = closingLines(report);
   if (report.unread) notes.push(`${notes.pop() ?? ''} --exact reads all values.`);
-  return printReport(
+  const summary = (report.summary ?? []).flatMap((text) => wrapText(cellText(text), '', '', width));
+  const rest = printReport(
     { ...report, notes },
     { isVerbose, width, showMore: '--top=10 shows more, --top=0 all' },
   );
+  return [...summary, rest].join('\n');
 }
 
 const closingLines = ({ databases, notes }: UsageReport): string[] => [

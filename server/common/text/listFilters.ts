@@ -31,7 +31,7 @@ export interface Filter {
   readonly placeholder: string;
   /** Completes the sentence "etcd cannot filter by …". */
   readonly noun: string;
-  /** Whether an API server has the filter. If not, a context refuses it and `serve` does not offer it. */
+  /** Whether an API server has the filter. If not, we apply it on a context, and `serve` does not offer it. */
   readonly inApiServer: boolean;
   /** Whether MCP's `run_list` offers it. Never offer a filter that tests an object's content. */
   readonly inMcp: boolean;
@@ -98,7 +98,7 @@ export const FILTERS: readonly Filter[] = [LABEL_FILTER, FIELD_FILTER, SHARD_FIL
 /** The filters that are parameters of a list's URL. */
 export const SERVER_FILTERS = FILTERS.filter(({ inApiServer }) => inApiServer);
 
-/** The filters that only our engine applies, so they need etcd or a snapshot. */
+/** The filters that only we apply. On a context, the server sends every object for them. */
 export const OWN_FILTERS = FILTERS.filter(({ inApiServer }) => !inApiServer);
 
 /** The filters that are neither a label nor a field selector. kubectl has no flags for them. */

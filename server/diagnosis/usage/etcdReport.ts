@@ -1,7 +1,7 @@
 /** The report on an etcd or a snapshot: the verdict, the tables that prove it, and what helps. */
 import { shareText } from '#common/text/figures';
 import { bytesText, counted } from '#common/text/numbers';
-import type { DatabaseUsage, EtcdUsage } from '#protocol/reports/etcdUsage';
+import { isServedUsage, type DatabaseUsage, type EtcdUsage } from '#protocol/reports/etcdUsage';
 import type { Table } from '#protocol/reports/report';
 import { describeWriteTime } from '#protocol/connections/snapshotHealth';
 import type { DatabaseSize, UsageItem, UsageReport } from '#protocol/reports/usage';
@@ -51,9 +51,13 @@ const SAMPLE_LIMIT = 'A sample can miss a few huge objects, and its margin leave
 export function etcdReport(usage: EtcdUsage, options: EtcdReportOptions): UsageReport {
   const { wholeBytes = wholeBytesOf(usage) } = options;
   const verdict = judgeEtcd(usage);
-  const { cause, sentences, remedies, doubts, health, findings, blindSpots } = verdict;
-  const largest = cause === 'largeObjects' ? usage.largestObjects[0] : undefined;
+  const { cause, sentences, remedies, doubts, health, findings, summary, blindSpots } = verdict;
+
+  // The page opens the row of the blamed object, which on a context would list its namespace again.
+  const blamesLargest = cause === 'largeObjects' && !isServedUsage(usage);
+  const largest = blamesLargest ? usage.largestObjects[0] : undefined;
   return {
+    ...(summary.length > 0 && { summary }),
     health,
     verdict: findings.length > 0 ? sentences.slice(0, 1) : sentences,
     findings,
@@ -85,7 +89,8 @@ function chooseTables(
   if (top === 'page') {
     const limits = { resources: Infinity, namespaces: 100, minShare: 0, sumsRest: true };
     const { families } = objectTables(usage, 5, SMALL_OBJECT * wholeBytesOf(usage));
-    return [usageTable(usage, limits), families];
+    const { largest } = objectTables(usage, isNarrowed ? 10 : 3);
+    return [usageTable(usage, limits), families, largest];
   }
 
   const minShare = isNarrowed && resources.length === 1 ? 0 : SMALL_NAMESPACE;
@@ -149,8 +154,11 @@ export function outsideText(usage: EtcdUsage): string {
 
 export const hasOtherRoots = ({ otherKeys }: EtcdUsage): boolean => otherKeys > FEW_KEYS;
 
-export const readCostText = ({ cost: { keys, bytes, requests } }: EtcdUsage): string =>
-  `read ${counted(keys, 'key')}, ${bytesText(bytes)}, in ${counted(requests, 'request')}`;
+export function readCostText(usage: EtcdUsage): string {
+  const { keys, bytes, requests } = usage.cost;
+  const count = counted(keys, isServedUsage(usage) ? 'object' : 'key');
+  return `read ${count}, ${bytesText(bytes)}, in ${counted(requests, 'request')}`;
+}
 
 export function describeDatabase(database: DatabaseUsage, isDamaged = false): DatabaseSize {
   const { endpoint, sizeBytes, inUseBytes, quotaBytes } = database;

@@ -3,7 +3,7 @@ import { NEARLY_FULL } from '#common/cluster/databaseLimit';
 import { shareText } from '#common/text/figures';
 import { bytesText, counted } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
-import type { EtcdUsage } from '#protocol/reports/etcdUsage';
+import { isServedUsage, type EtcdUsage } from '#protocol/reports/etcdUsage';
 import type { Finding } from '#protocol/reports/report';
 import { objectName } from './describeCause';
 
@@ -12,6 +12,9 @@ const MAX_WRITE_BYTES = 1.5 * 1024 ** 2;
 
 /** Describes the largest object that was read, if it is near etcd's default limit for one write. */
 export function findHugeObject(usage: EtcdUsage): { clause: string; finding: Finding } | undefined {
+  // JSON can be much larger than what etcd stores.
+  if (isServedUsage(usage)) return undefined;
+
   const [largest, ...others] = usage.largestObjects.filter(
     ({ bytes }) => bytes >= NEARLY_FULL * MAX_WRITE_BYTES,
   );

@@ -13,7 +13,7 @@ import type { CountOptions, Source } from './source';
 
 export type OverviewReading = ServerReading | EtcdReading;
 
-export interface OverviewOptions extends Omit<CountOptions, 'onCoreError'> {
+export interface OverviewOptions extends Pick<CountOptions, 'mayCountAll'> {
   /** The source's name. A context uses its own name instead. */
   readonly name: string;
   /** How long to watch API servers. */
@@ -69,8 +69,8 @@ async function readServers(source: ApiServer, options: OverviewOptions): Promise
   };
 
   const readUsage = async (signal: AbortSignal): Promise<void> => {
-    const { mayCountAll, stopsIfLockedOut, onLockedOut } = options;
-    const read = () => source.reportedUsage(signal, { mayCountAll, stopsIfLockedOut, onLockedOut });
+    const { mayCountAll } = options;
+    const read = () => source.reportedUsage(signal, { mayCountAll });
     try {
       const serverUsage = await read().catch((error: unknown) => {
         if (!isServerFault(error) || error.kind === 'timeout') throw error;

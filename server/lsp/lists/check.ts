@@ -30,6 +30,11 @@ export function registerCheck(
   router.handle('etcdList/check', (query) => {
     const known = knownTarget(query.resource.trim(), holder.current);
     const result = offerAllResources(checkQuery(query, known), query, holder.current);
+
+    // An API server sends every object for a search, so a limit on the matches may not stop it.
+    const isServedSearch = Boolean(query.contains) && holder.current?.id.kind === 'context';
+    if (isServedSearch) return { ...result, unlimited: !readsOneKey(query, known) };
+
     return query.serveFrom === undefined ? result : { ...result, ...fromCache(query, known) };
   });
 

@@ -7,10 +7,18 @@ import type { ServerCounters } from '#engine/sources/source';
 
 export class ServedTotals {
   private sum: ServedTotal | undefined;
+  private kept = 0;
+
+  constructor(private readonly isSearch: boolean) {}
 
   /** Undefined before the first request has ended. */
   get total(): ServedTotal | undefined {
-    return this.sum;
+    const { sum, kept } = this;
+    return sum && this.isSearch ? { ...sum, sent: sum.returned, returned: kept } : sum;
+  }
+
+  addRows(count: number): void {
+    this.kept += count;
   }
 
   addRequest({ n, rows, bytes, durationMs }: ServedPage): void {
@@ -42,7 +50,7 @@ export class ServedTotals {
     counters: ServerCounters | undefined,
     failure: Failure | undefined,
   ): Promise<ServedTotal | undefined> {
-    const { sum } = this;
+    const sum = this.total;
     if (sum === undefined) return undefined;
     if (failure) return { ...sum, error: { code: failure.code, message: failure.sentence } };
     if (counters === undefined) return sum;

@@ -1,6 +1,5 @@
 /** What the language server can connect to, and what each kind of source cannot do. */
 import * as v from 'valibot';
-import type { FilterName } from '#common/text/listFilters';
 import { ContextName, KubeconfigPath } from './contexts';
 import { flag, oneOf, record, text, type TypeOf } from '../messages/schema';
 
@@ -31,8 +30,6 @@ export type Ability =
   | 'timeEtcd'
   | 'chooseStream'
   | 'skipUnreadable'
-  /** Apply this filter. */
-  | FilterName
   /** Report changes. Without it, a watch stays quiet. */
   | 'changes'
   /** Fill our own watch cache. */
@@ -40,7 +37,7 @@ export type Ability =
   | 'compare'
   /** List the earlier revisions of objects. */
   | 'history'
-  /** Read every value to measure usage. */
+  /** Read the values of all resources to measure usage. */
   | 'exactUsage';
 
 /** For each ability that a source lacks, the reason. It starts in lower case and has no full stop. */

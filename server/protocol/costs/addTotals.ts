@@ -14,6 +14,7 @@ export function addServed(before: ServedTotal, { counts, ...last }: ServedTotal)
     resourceVersion: last.resourceVersion ?? before.resourceVersion,
     requests: before.requests + last.requests,
     returned: before.returned + last.returned,
+    ...(last.sent !== undefined && { sent: (before.sent ?? 0) + last.sent }),
     bytes: before.bytes + last.bytes,
     durationMs: before.durationMs + last.durationMs,
   };

@@ -2,7 +2,7 @@
 import type { ListTotal, TotalEntry } from '../model';
 import { countedLane, type CostPlan, type Lane } from './costPlan';
 import { listCost } from './listCost';
-import { isServed, type ServedPage } from './served';
+import { asSent, isServed, type ServedPage } from './served';
 
 export interface MeasuredRun extends Pick<CostPlan, 'state'> {
   readonly total: ListTotal;
@@ -43,7 +43,13 @@ export function measuredPlan(run: MeasuredRun): CostPlan {
   return {
     ...common,
     ran: 'yours',
-    got: { ...got, pages: total.requests, bytes: total.bytes, ...(form && { form }) },
+    got: {
+      ...got,
+      rows: asSent(total).returned,
+      pages: total.requests,
+      bytes: total.bytes,
+      ...(form && { form }),
+    },
     yours: { server: '', settings, lane: counted ?? missingLane(state) },
   };
 }

@@ -43,7 +43,7 @@ export interface CheckResult {
   readonly problems: readonly QueryProblem[];
   readonly labelRequirements: number;
   readonly fieldRequirements: number;
-  /** Whether this would read everything, in one reply or as a stream. */
+  /** Whether this may read everything: in one reply, as a stream, or to search a context. */
   readonly unlimited: boolean;
   /** Whether a watch cache would be filled first, which needs confirmation. */
   readonly fillsCache?: true;

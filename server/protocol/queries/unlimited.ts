@@ -14,10 +14,14 @@ export function weightOf({ bytes, budget }: Pick<Measure, 'bytes' | 'budget'>): 
   return bytes <= MAX_LIGHT_BYTES ? 'light' : 'heavy';
 }
 
-/** The confirmation text for a read without a limit. */
+/** The confirmation text for a read without a limit, or for a search on a context. */
 export function readsAll(query: ListQuery, measure: Measure): string {
-  const { keys, bytes, streams, isFiltered } = measure;
+  const { keys, bytes, streams, isFiltered, isServedSearch } = measure;
   const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
+  if (isServedSearch) {
+    return `An API server cannot search, so this downloads up to ${thousands(keys)} whole ${query.resource}${where}, about ${roughBytes(bytes)}.`;
+  }
+
   if (isFiltered) {
     return `This scans all ${thousands(keys)} ${query.resource}${where}, without a limit. The matches come in one reply of up to about ${roughBytes(bytes)}.`;
   }

@@ -14,12 +14,15 @@ import type { RewrittenObject, UsedKey } from './etcdUsage';
 import type { Advice, Report, Row, Table } from './report';
 
 /** The list that returns the objects of a row. */
-const RowList = record({ resource: text(MAX_NAME_LENGTH), namespace: text(MAX_NAME_LENGTH) });
+export const RowList = record({
+  resource: text(MAX_NAME_LENGTH),
+  namespace: text(MAX_NAME_LENGTH),
+});
 export type RowList = TypeOf<typeof RowList>;
 
 export const COUNT_ALL = 'Count by listing every resource, including Secrets';
 export const NOT_COUNTED =
-  "This account may not read /metrics, so nothing is counted yet. Counting sends a list of one object for each resource, which the cluster's audit log may record.";
+  "This account may not read /metrics, so nothing is counted yet. Counting sends a list of one object for each resource, which the cluster's audit log may record. To measure only one resource, choose Show what fills etcd on its row in the side bar.";
 
 export const UsageParams = record({
   /** Chosen by the caller; progress carries it. */
@@ -28,6 +31,8 @@ export const UsageParams = record({
   isExact: flag,
   /** The user has pressed the button `COUNT_ALL`. */
   mayCountAll: v.exactOptional(flag),
+  /** The user has agreed to `UsageReport.bytesToConfirm`. */
+  mayReadLarge: v.exactOptional(flag),
   /** Measure only this resource or namespace; '' stands for all. */
   scope: v.exactOptional(RowList),
   /** With `scope`: the total bytes from which each object's share is computed. */
@@ -53,6 +58,8 @@ export interface UsageItem {
     readonly isCount?: boolean;
   };
   readonly list?: RowList | undefined;
+  /** The resource whose own report the row opens. */
+  readonly measure?: RowList;
   /** The row's resource and namespace, if its objects can be read. */
   readonly scope?: RowList | undefined;
   readonly object?: UsageObject;
@@ -83,6 +90,8 @@ export const remediesOf = ({ findings }: Pick<Report, 'findings'>): Advice[] =>
 
 /** The usage of an etcd, a snapshot or an API server. One finding has all remedies. */
 export interface UsageReport extends Report {
+  /** Comes before the findings: the count and size of the one resource that was measured. */
+  readonly summary?: readonly string[];
   /** The first table has the resources. */
   readonly tables: readonly Table<UsageItem>[];
   /** The largest and the most rewritten, with the columns of the resources. */
@@ -95,6 +104,8 @@ export interface UsageReport extends Report {
   readonly unread?: { readonly keys: number; readonly bytes: number } | undefined;
   /** The page shows the button `COUNT_ALL`. */
   readonly offersCount?: boolean;
+  /** Nothing was measured, since the API server would send about this much. Ask the user first. */
+  readonly bytesToConfirm?: number;
   /** Added by the extension. */
   readonly opened?: readonly OpenedRow[];
 }
@@ -102,7 +113,7 @@ export interface UsageReport extends Report {
 /** The usage page's own actions. */
 export const UsageAction = v.union([
   record({ kind: oneOf(['readAll', 'countAll']) }),
-  record({ kind: oneOf(['list']), list: RowList }),
+  record({ kind: oneOf(['list', 'measure']), list: RowList }),
 ]);
 export type UsageAction =
   TypeOf<typeof UsageAction> | TypeOf<typeof UsageRowAction> | TypeOf<typeof CopyAction>;

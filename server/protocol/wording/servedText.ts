@@ -1,5 +1,5 @@
 /** The cost of a list through an API server, in sentences. */
-import { bytesText, counted } from '#common/text/numbers';
+import { bytesText, counted, thousands } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import type { ServedTotal } from '../costs/served';
 
@@ -15,4 +15,10 @@ export const otherListsText = (count: number): string =>
 export function uncountedText({ whyUncounted }: Pick<ServedTotal, 'whyUncounted'>): string {
   if (whyUncounted === undefined) return '';
   return `The API server's own counters are unknown: ${whyUncounted.replace(/\.$/, '')}.`;
+}
+
+/** A sentence on what a search through an API server has read; empty for another list. */
+export function keptText({ sent, returned }: Pick<ServedTotal, 'sent' | 'returned'>): string {
+  if (sent === undefined) return '';
+  return `An API server cannot search: it sent ${counted(sent, 'whole object')}, and we kept ${thousands(returned)}.`;
 }

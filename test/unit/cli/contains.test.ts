@@ -7,7 +7,6 @@ import { findResource } from '#engine/kube/resources/resources';
 import { builtInTarget } from '#engine/lists/targets/target';
 import { defaultQuery } from '#protocol/model';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { startFakeCluster } from '#test/apiServer/fakeCluster';
 import { compressed } from '#test/objects/compressed';
 import { encodeEnvelope } from '#test/objects/encode';
 import { storedPods } from '#test/objects/storedPods';
@@ -190,18 +189,6 @@ describe('get --contains', () => {
   ])('refuses %s', async (words, message) => {
     const { get } = await cluster();
     expect((await get(words)).stderr).toContain(message);
-  });
-
-  it('is refused by a context, which lists nothing', async () => {
-    const { kubeconfig, lists } = await startFakeCluster([]);
-    const { stderr } = await runCommand([
-      'get',
-      'pods',
-      '--contains=x',
-      `--kubeconfig=${kubeconfig}`,
-    ]);
-    expect(stderr).toMatch(/cannot filter by content.*leave out --contains/);
-    expect(lists).toEqual([]);
   });
 
   it('is not explained as a request to an API server', async () => {

@@ -175,7 +175,8 @@ describe('an error and its context', () => {
   });
 
   it('explains an error beside a table of sizes', async () => {
-    const text = 'Error: etcdserver: mvcc: database space exceeded\n900 events\n40 pods\n7 secrets';
+    const text =
+      'Error: etcdserver: mvcc: database space exceeded\n90000 events\n40 pods\n7 secrets';
     expect(await explain(text)).toMatch(/^etcd is full\..*events has the most objects/);
   });
 });
@@ -272,10 +273,10 @@ describe('figures with marks around them', () => {
   const others = `${stored('pods', '40')}\n${stored('secrets', '7')}\n`;
 
   it.each([
-    `${stored('nests', '**9000**')}\n${others}`,
-    `**${stored('nests', '9000')}**\n${others}`,
-    `ann@box:~ (marsh)$ kubectl get --raw /metrics | grep objects\n${stored('nests', '9000')}\n${others}`,
-    '**9000** nests\n40 pods\n7 secrets\n',
+    `${stored('nests', '**90000**')}\n${others}`,
+    `**${stored('nests', '90000')}**\n${others}`,
+    `ann@box:~ (marsh)$ kubectl get --raw /metrics | grep objects\n${stored('nests', '90000')}\n${others}`,
+    '**90000** nests\n40 pods\n7 secrets\n',
   ])('are read in %j', async (text) => {
     const { stdout, stderr } = await run(text);
     expect(flat(stdout)).toMatch(/^The resource nests has the most objects/);
@@ -286,7 +287,7 @@ describe('figures with marks around them', () => {
 
   it.each([
     `${stored('nests', '9000 <-- here')}\n${others}`,
-    `${others}==> ${stored('nests', '9000')}\n`,
+    `${others}==> ${stored('nests', '90000')}\n`,
     '40 pods\n7 secrets\n~9000~ nests\n',
   ])('name no largest resource if a line is skipped in %j', async (text) => {
     expect(await explain(text)).toMatch(/^The largest resource is unknown(?!.*the most)/);

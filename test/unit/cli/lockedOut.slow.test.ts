@@ -30,10 +30,18 @@ async function run(
   return { ...result, lists, shown };
 }
 
-it.each(['usage', 'overview --interval=1s'])(
-  '%s in a terminal stops if the everyday resources are refused, and names the role and the way to go on',
-  async (line) => {
-    const { code, lists, shown } = await run(line, { namespaces: 200, flows: 200 });
+it.each([
+  ['usage', true],
+  ['usage', false],
+  ['usage -o json', false],
+  ['usage -o csv', false],
+  ['overview --interval=1s', true],
+  ['overview --interval=1s', false],
+  ['overview --interval=1s -o json', false],
+])(
+  '%s (terminal: %s) stops if the everyday resources are refused, and names the way to go on',
+  async (line, isTTY) => {
+    const { code, lists, shown } = await run(line, { namespaces: 200, flows: 200 }, { isTTY });
     expect(lists.toSorted().join()).toBe(
       'configmaps,deployments,nodes,persistentvolumes,pods,services',
     );
@@ -43,46 +51,27 @@ it.each(['usage', 'overview --interval=1s'])(
   },
 );
 
-it.each(['usage', 'overview --interval=1s'])(
-  '%s in a pipe succeeds for a tenant who may list Namespaces, and warns of the audit log',
-  async (line) => {
-    const tenant = { '/api/v1/namespaces/default/pods': 200, namespaces: 200 };
-    const { code, lists, stderr } = await run(line, tenant, { isTTY: false });
-    expect(lists.filter((name) => ['pods', 'secrets'].includes(name))).toEqual(['pods', 'secrets']);
-    expect(stderr.replace(/\s+/g, ' ')).toContain("can appear in the cluster's audit log");
-    expect(code).toBe(0);
-  },
-);
+it('usage offers a tenant to measure one resource', async () => {
+  expect((await run('usage')).shown).toContain('run: etcd-list usage configmaps -n NAMESPACE');
+});
 
 it('overview does not say that the resources it never tried are refused', async () => {
   const stopped = await run('overview --interval=1s', { events: 200 });
   expect(stopped.shown).toContain('nor list everyday resources in all namespaces');
-  const triedAll = await run('overview --interval=1s', {}, { isTTY: false });
-  expect(triedAll.shown).toContain('nor list objects in all namespaces');
 });
 
 it.each([
-  ['usage', 'flows'],
-  ['usage --top=0', 'events'],
-  ['usage --top=0', 'namespaces'],
-  ['overview --interval=1s', 'flows'],
-])('%s in a pipe succeeds for an account that may list only %s', async (line, plural) => {
-  const { code, stdout, stderr } = await run(line, { [plural]: 200 }, { isTTY: false });
+  ['usage --yes', 'flows'],
+  ['usage --yes -o json', 'flows'],
+  ['usage --yes --top=0', 'events'],
+  ['usage --yes --top=0', 'namespaces'],
+])('%s tries every resource once, notes how many, and finds %s', async (line, plural) => {
+  const { code, lists, stdout, stderr } = await run(line, { [plural]: 200 }, { isTTY: false });
+  expect(lists.filter((name) => ['pods', 'secrets'].includes(name))).toEqual(['pods', 'secrets']);
+  expect(stderr).toContain(`Trying ${lists.length - 6} more resources, including Secrets`);
   expect(stdout).toContain(plural);
-  expect(stderr).toContain('including Secrets');
   expect(code).toBe(0);
 });
-
-it.each(['usage --yes', 'usage -o json', 'usage -o csv', 'overview --interval=1s -o json'])(
-  '%s tries every resource once, and notes how many',
-  async (line) => {
-    const { code, lists, stdout, stderr } = await run(line, { flows: 200 });
-    expect(lists.filter((name) => ['pods', 'secrets'].includes(name))).toEqual(['pods', 'secrets']);
-    expect(stderr).toContain(`Trying ${lists.length - 6} more resources, including Secrets`);
-    expect(stdout).toContain('flows');
-    expect(code).toBe(0);
-  },
-);
 
 it.each([
   ['may list only Pods', { pods: 200 }],

@@ -91,13 +91,18 @@ describe('the verdict', () => {
     ],
     [
       'counts alone',
-      [...whole, count('pods', 7)],
-      'The resource pods has the most objects (7), but sizes are unknown.',
+      [...whole, count('pods', 9999)],
+      'Sizes are unknown, and counts do not show what takes the space.',
+    ],
+    [
+      'a count that is large in itself',
+      [...whole, count('pods', 10_000)],
+      'The resource pods has the most objects (10,000), but sizes are unknown.',
     ],
     [
       'some counts',
-      [count('pods', -1), count('nodes', 4), count('secrets', 2)],
-      'The resource nodes has the most objects of the 2 counted resources (4), but sizes are unknown. The count of pods is unknown.',
+      [count('pods', -1), count('nodes', 40_000), count('secrets', 2)],
+      'The resource nodes has the most objects of the 2 counted resources (40,000), but sizes are unknown. The count of pods is unknown.',
     ],
     ['no count', [count('pods', -1)], 'The count of pods is unknown.'],
     [
@@ -113,7 +118,12 @@ describe('the verdict', () => {
     [
       'sizes that are a tiny part of the file',
       [...whole, count('pods', 3), size('pods', 3e4), count('secrets', 900), database(25e6)],
-      'The resource secrets has the most objects (900), of unknown size. The database file has 25.0 MB, but the objects of known size take only about 30.0 kB: the rest is history, free space or other objects.',
+      'The size of secrets is unknown.',
+    ],
+    [
+      'tiny sizes beside a large count',
+      [...whole, count('pods', 3), size('pods', 3e4), count('secrets', 19_000), database(25e6)],
+      'The resource secrets has the most objects (19,000), of unknown size. The database file has 25.0 MB, but the objects of known size take only about 30.0 kB: the rest is history, free space or other objects.',
     ],
     [
       'a full file',
@@ -131,7 +141,7 @@ describe('the verdict', () => {
     const { verdict } = (await json(lines)) as { verdict: { sentences: string[] } };
     expect([code, verdict.sentences.join(' ').slice(0, first.length)]).toEqual([0, first]);
     expect(flat).toContain(first);
-    expect(flat).toMatch(/cannot show history.*usage --snapshot.*audit/);
+    expect(flat).toMatch(/show no history.*usage --snapshot.*audit/);
   });
 
   it.each([

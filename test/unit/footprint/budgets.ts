@@ -57,7 +57,7 @@ const REFUSED = /403|may not/;
 const COUNTED_PODS: ByRole<RegExp> = [/3 of 5.*press Refresh/, /3 of 5/, /3 of 5/];
 const OFFERS_COUNT = /"offersCount":true/;
 const PANEL_CHOICES: ByRole<RegExp> = [/"pods"/, /"pods".*"shop"/, /"pods".*"shop"/];
-const LARGEST: ByRole<RegExp> = [REFUSED, /events has the most objects/, /pods takes about/];
+const LARGEST: ByRole<RegExp> = [REFUSED, /Sizes are unknown/, /pods takes about/];
 const adminSees = (result: RegExp): ByRole<RegExp> => [REFUSED, REFUSED, result];
 const inTerminal = (line: string) => ({ action: `etcd-list ${line}`, steps: [command(line)] });
 
@@ -542,21 +542,21 @@ const MCP_TOOLS: Budget[] = [
     action: 'MCP usage',
     steps: [tool('usage')],
     most: {
-      requests: [74, 74, 1],
-      refused: [72, 49, 0],
-      secrets: [1, 1, 0],
+      requests: [9, 74, 1],
+      refused: [7, 49, 0],
+      secrets: [0, 1, 0],
       metrics: 1,
       keys: [0, 1, 0],
     },
-    shows: [REFUSED, /"objects": 600/, /"objects": 600/],
+    shows: [/403.*usage --yes/, /"objects": 600/, /"objects": 600/],
   },
   {
     action: 'MCP overview',
     steps: [tool('overview', { seconds: 1 })],
     most: {
-      requests: [76, 76, 12],
-      refused: [73, 50, 0],
-      secrets: [1, 1, 0],
+      requests: [11, 76, 12],
+      refused: [8, 50, 0],
+      secrets: [0, 1, 0],
       metrics: [2, 2, 7],
       keys: [0, 1, 0],
     },

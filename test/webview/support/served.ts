@@ -1,5 +1,4 @@
 /** What the scripted host answers on a kubeconfig context: 300 Pods in pages of 100. */
-import { byFilter, OWN_FILTERS } from '#common/text/listFilters';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { ListDone, ListRow } from '#protocol/model';
 import type { SourceChoice } from '#protocol/messages/panel';
@@ -24,7 +23,6 @@ export const onContext = (id = 'eks-prod'): ConnectionStatus => ({
     receipt: reason,
     chooseStream: reason,
     skipUnreadable: reason,
-    ...byFilter(OWN_FILTERS, () => reason),
     watchCache: reason,
     compare: reason,
     exactUsage: reason,

@@ -54,7 +54,6 @@ export function setOptions(query: ListQuery): readonly SetOption[] {
 
 /** The options that a source may lack. */
 export const optionNeeds = {
-  ...byFilter(FILTERS, ({ name }) => name),
   readMode: 'chooseStream',
   serveFrom: 'watchCache',
   skipUnreadable: 'skipUnreadable',

@@ -8,8 +8,8 @@ import { measuredPlan, missingLane } from '#protocol/costs/measuredPlan';
 import { isRunning, progressOf, wholeEtcdCost, type Run } from './run';
 
 /** Whether the run reads etcd as no API server can. */
-const isDirect = ({ query }: Run): boolean =>
-  isKeyPrefix(query.resource) || findOwnFilter(query) !== undefined;
+const isDirect = ({ query, served }: Run): boolean =>
+  !served && (isKeyPrefix(query.resource) || findOwnFilter(query) !== undefined);
 
 /** Whether the user has an API server that can send this list. */
 export function hasYourServer(run: Run): boolean {

@@ -121,7 +121,7 @@ it('expands only the open connection, and once it is shown reads counts, sizes a
   });
   const namespace = await first(tree, resource);
   expect(namespace).toMatchObject({ namespace: 'web', prefix: '/registry/pods/web/' });
-  expect(tree.getTreeItem(resource).contextValue).toBe('stored.keys');
+  expect(tree.getTreeItem(resource).contextValue).toBe('stored.keys.resource');
   expect(tree.getTreeItem(namespace).contextValue).toBe('stored.keys.namespace');
   const [prefix] = await tree.getChildren({ kind: 'otherKeys' });
   for (const node of [resource, namespace, prefix!]) {
@@ -154,7 +154,7 @@ it('shows the counts of a source without keys, and asks for no sizes or namespac
     label: 'pods',
     description: '7',
     collapsibleState: 0,
-    contextValue: 'stored',
+    contextValue: 'stored.resource',
     command: { command: 'etcdList.listStored' },
   });
   await tree.refresh();

@@ -33,9 +33,10 @@ function setup(during?: (runId: string, token: CancellationToken) => unknown) {
   const ensureOpen = vi.fn(() => Promise.resolve(handle));
   const posted: ReportMessage<UsageReport>[] = [];
   const objects = { open: vi.fn(), compare: vi.fn() };
+  const showPage = vi.fn(() => Promise.resolve());
   const session = new UsageSession(
     source,
-    { lsp, objects, connections: { ensureOpen, nameOf: () => 'prod' } },
+    { lsp, objects, showPage, connections: { ensureOpen, nameOf: () => 'prod' } },
     { post: (message) => posted.push(message), close: vi.fn() },
   );
   const press = (kind: string) => session.receive({ kind });

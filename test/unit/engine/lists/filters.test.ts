@@ -7,7 +7,6 @@ import { getPlan, FLAGS } from '#cli/args/get';
 import { TOOLS } from '#cli/mcp/tools';
 import { requestArgs, requestFromQuery } from '#cli/run/planForQuery';
 import { utf8 } from '#common/cluster/bytes';
-import { systemClock } from '#common/time/clock';
 import {
   appliedFilters,
   FILTERS,
@@ -15,7 +14,6 @@ import {
   TEXT_FILTER,
   type FilterName,
 } from '#common/text/listFilters';
-import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { whyNotServed } from '#explain/answer/notAList';
 import { commandsFor } from '#lsp/lists/queryCommands';
@@ -86,7 +84,7 @@ it('never lets an assistant search the content of objects', () => {
 });
 
 describe.each(FILTERS)('$flag', (filter) => {
-  const { name, flag, shortFlag, label, syntax, noun, inApiServer, inMcp } = filter;
+  const { name, flag, shortFlag, label, syntax, inApiServer, inMcp } = filter;
   const text = EXAMPLES[name];
   const expected = fromArgs(['pods', '--limit=100', flag, text]);
 
@@ -111,30 +109,15 @@ describe.each(FILTERS)('$flag', (filter) => {
     }
   });
 
-  it('is sent to a context, or refused before any list', async () => {
+  it('is sent to a context only if an API server has it', async () => {
     const { kubeconfig, requests } = await startFakeCluster([]);
     const argv = ['get', 'pods', '-o', 'name', flag, text, `--kubeconfig=${kubeconfig}`];
-    const { code, stderr } = await runCommand(argv);
+    const { code } = await runCommand(argv);
     const sent = requests
       .map(({ url }) => new URL(url ?? '', 'http://127.0.0.1'))
       .filter(({ pathname }) => pathname === '/api/v1/pods')
       .map(({ searchParams }) => searchParams.get(name));
-    expect([code, sent[0]]).toEqual(inApiServer ? [0, text] : [2, undefined]);
-    expect(stderr.includes(`cannot filter by ${noun}`)).toBe(!inApiServer);
-  });
-
-  it("is refused by a context's source for all front ends, if an API server lacks it", async () => {
-    const get = (): never => {
-      throw new Error('sent a request');
-    };
-    const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
-    const { signal } = new AbortController();
-    const outcome = await source.prepare(expected, { signal, notice: () => undefined }).then(
-      () => undefined,
-      (error: unknown) => (error as Error).message,
-    );
-    expect(name in source.cannot).toBe(!inApiServer);
-    expect(outcome).toBe(source.cannot[name]);
+    expect([code, sent[0]]).toEqual([0, inApiServer ? text : null]);
   });
 
   it('is a parameter of a URL only if an API server has it', () => {

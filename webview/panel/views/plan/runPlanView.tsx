@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import { isServed } from '#protocol/costs/served';
 import { planNote } from '#protocol/wording/planSentences';
-import { otherListsText, uncountedText } from '#protocol/wording/servedText';
+import { keptText, otherListsText, uncountedText } from '#protocol/wording/servedText';
 import type { PanelState } from '../../panelState';
 import { isElsewhere, isRunning, type Run } from '../../run/run';
 import { useRunningSeconds } from '../../run/runningSeconds';
@@ -59,7 +59,8 @@ function Progress({ run }: { readonly run: Run }): VNode {
 
 function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNode | null {
   const note = planNote(plan);
-  const text = `${note?.text ?? ''} ${unmeasuredText(run)}`.trim();
+  const kept = isServed(run.total) && !isRunning(run) ? keptText(run.total) : '';
+  const text = [kept, note?.text, unmeasuredText(run)].filter(Boolean).join(' ');
   if (text === '') return null;
 
   const measure = (): void => {

@@ -220,7 +220,6 @@ const filterField = ({ state, controller }: ViewProps, filter: Filter): VNode =>
     key={filter.name}
     id={filter.label}
     class="field text-filter"
-    hidden={isUnsupported(state, filter.name)}
     label={filter.label}
     placeholder={filter.placeholder}
     value={state.query[filter.name] ?? ''}

@@ -1,0 +1,170 @@
+/** `usage RESOURCE` through an API server, and the opening of a resource's report on any source. */
+import { describe, expect, it, vi } from 'vitest';
+import type { UsageDocument } from '#cli/usage/etcdFormats';
+import { systemClock } from '#common/time/clock';
+import { listForTarget } from '#engine/lists/prepare';
+import { findResource } from '#engine/kube/resources/resources';
+import { plainRequest } from '#engine/lists/request';
+import { builtInTarget } from '#engine/lists/targets/target';
+import { ClusterError } from '#engine/sources/apiServer/client/errors';
+import { servedUsage } from '#engine/sources/usage/servedUsage';
+import { startFakeCluster, type KubeJson, type Override } from '#test/apiServer/fakeCluster';
+import { runCommand } from '#test/processes/inProcess';
+
+const HOUR_MS = 3_600_000;
+
+const configMap = (namespace: string, name: string, bytes: number, metadata: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, namespace, ...metadata },
+  data: { table: 'x'.repeat(bytes) },
+});
+
+const ENTRIES = Array.from({ length: 30 }, (_, i) =>
+  configMap('north', `entry-${i}`, 10, {
+    ownerReferences: [{ kind: 'Ledger', name: 'open' }],
+    creationTimestamp: new Date(Date.now() - (2 + Math.abs(i - 9)) * HOUR_MS).toISOString(),
+  }),
+);
+
+async function cluster(objects: KubeJson[], override?: Override) {
+  const { kubeconfig, lists } = await startFakeCluster(objects, {}, override);
+  const usage = async (line: string) => {
+    const words = line.split(' ').filter(Boolean);
+    const result = await runCommand(['usage', ...words, `--kubeconfig=${kubeconfig}`]);
+    return { ...result, text: result.stdout.replace(/\s+/g, ' ') };
+  };
+
+  return { usage, lists };
+}
+
+describe('on a context', () => {
+  it('measures by namespace and owner, and lists only the named resource', async () => {
+    const { usage, lists } = await cluster([...ENTRIES, configMap('south', 'atlas', 50_000)]);
+    const json = JSON.parse((await usage('cm -o json')).stdout) as UsageDocument;
+    expect(json).toMatchObject({
+      sizesOf: 'json',
+      history: null,
+      total: { objects: 31 },
+      resources: [{ namespaces: [{ namespace: 'south' }, { namespace: 'north', objects: 30 }] }],
+      families: [{ name: 'owned by Ledger open', objects: 30 }],
+      read: { requests: 2 },
+    });
+    expect((json.families[0]?.newestAgeMs ?? 0) / HOUR_MS).toBeCloseTo(2, 0);
+    expect(lists).toEqual(['/configmaps', '/configmaps']);
+  });
+
+  it('opens with the count, the size and the largest object, and shows no history', async () => {
+    const { usage } = await cluster([...ENTRIES, configMap('south', 'atlas', 50_000)]);
+    const { text, stderr } = await usage('configmaps');
+    expect(text).toMatch(
+      /^The resource configmaps has 31 objects in 2 namespaces, with [\d.]+ kB of JSON. The largest is ConfigMap south\/atlas, with 50.1 kB./,
+    );
+    expect(text).toMatch(/NEWEST owned by Ledger open in north 30 .* ago/);
+    expect(text).not.toContain('HISTORY');
+    expect(stderr).toContain('read 31 objects');
+  });
+
+  it('opens like that before a cause too, and says nothing of repairs or the limit of a write', async () => {
+    const { usage } = await cluster([...ENTRIES, configMap('south', 'atlas', 1_400_000)]);
+    const { text } = await usage('configmaps --verbose');
+    expect(text).toMatch(/^The resource configmaps has 31 objects.*south\/atlas is very large/);
+    expect(text).not.toMatch(/etcdctl|defrag|members|limit for one write/i);
+  });
+
+  it.each([
+    [404, true],
+    [403, false],
+    [200, false],
+  ])('says whether an empty namespace is missing, after a %i', async (status, isMissing) => {
+    const { usage } = await cluster(ENTRIES, ({ pathname }) =>
+      pathname === '/api/v1/namespaces/nort' ? [status, { kind: 'Status' }] : undefined,
+    );
+    const { code, text } = await usage('configmaps -n nort');
+    expect([code, text.includes('The namespace nort does not exist.')]).toEqual([0, isMissing]);
+  });
+
+  it('does not look up a namespace that has objects', async () => {
+    const { usage, lists } = await cluster(ENTRIES);
+    await usage('configmaps -n north');
+    expect(new Set(lists)).toEqual(new Set(['north/configmaps']));
+  });
+
+  it.each([
+    [{ pods: 1600, secrets: 900, configmaps: 300 }, 'configmaps'],
+    [{ pods: 1600, events: 20_000, configmaps: 300 }, 'events'],
+    [{ secrets: 20_000, pods: 16 }, 'pods'],
+  ])('names the command that measures if the metrics have only %j', async (counts, resource) => {
+    const input = Object.entries(counts)
+      .map(([name, count]) => `apiserver_storage_objects{resource="${name}"} ${count}\n`)
+      .join('');
+    const command = `etcd-list usage ${resource} --context NAME`;
+    expect((await runCommand(['usage', '--metrics=-'], { input })).stdout).toContain(command);
+    const json = await runCommand(['usage', '--metrics=-', '-ojson'], { input });
+    expect(json.stderr).toContain(command);
+  });
+});
+
+describe('a large resource', () => {
+  const target = builtInTarget(findResource('configmaps')!, '/registry');
+  const list = listForTarget(plainRequest('configmaps', '', 0n), target);
+  const MEGABYTE = new Uint8Array(1_000_000);
+
+  /** Measures `small` objects of 10 bytes, and then `large` ones of 1 MB. */
+  async function measure(small: number, large: number, confirmLarge = () => Promise.resolve()) {
+    const limits: number[] = [];
+    const getList: Parameters<typeof servedUsage>[0]['getList'] = ({ predicate }) => {
+      const start = Number(predicate.continueToken);
+      const end = Math.min(small + large, start + Number(predicate.limit));
+      limits.push(Number(predicate.limit));
+      if (end - Math.max(start, small) > 100) {
+        return Promise.reject(new ClusterError('too large', { kind: 'overBudget' }));
+      }
+
+      const items = Array.from({ length: end - start }, (_, i) => ({
+        key: Buffer.from(`/registry/configmaps/a/c${start + i}`),
+        object: { object: undefined, value: MEGABYTE.subarray(0, start + i < small ? 10 : 1e6) },
+        modRevision: 1n,
+        size: 0,
+      }));
+      const remainingItemCount = BigInt(small + large - end);
+      const continueToken = remainingItemCount > 0n ? String(end) : '';
+      const rest = { resourceVersion: 1n, unreadable: [], lastKey: undefined };
+      return Promise.resolve({ items, continueToken, remainingItemCount, ...rest });
+    };
+
+    const { signal } = new AbortController();
+    const request = { signal, isExact: false, onProgress: () => undefined, confirmLarge };
+    const { total } = await servedUsage({ getList, requests: 0 }, list, request, systemClock);
+    return { objects: total.keys, limits };
+  }
+
+  it('is read in pages of about 8 MB, without a question up to 256 MB', async () => {
+    const confirm = vi.fn();
+    const { objects, limits } = await measure(0, 250, confirm);
+    expect([objects, limits.slice(0, 3)]).toEqual([250, [20, 8, 8]]);
+    expect(confirm).not.toHaveBeenCalled();
+  });
+
+  it('needs one confirmation above that', async () => {
+    const confirm = vi.fn();
+    expect((await measure(0, 300, confirm)).objects).toBe(300);
+    expect(confirm).toHaveBeenCalledExactlyOnceWith(expect.closeTo(300e6, -6));
+    await expect(measure(0, 300, () => Promise.reject(new Error('no')))).rejects.toThrow('no');
+  });
+
+  it('gets a smaller page if large objects follow small ones', async () => {
+    const { objects, limits } = await measure(20, 150);
+    expect([objects, limits.slice(0, 4)]).toEqual([170, [20, 500, 20, 8]]);
+  });
+});
+
+it("opens a resource's report with its count and size on a snapshot too", async () => {
+  const snapshot = '--snapshot=samples/shop.db';
+  const { stdout } = await runCommand(['usage', 'deployments', '-n', 'shop', snapshot]);
+  expect(stdout).toMatch(
+    /The resource deployments.apps has \d+ objects? in shop, with [\d.]+ kB\./,
+  );
+  expect(stdout).not.toMatch(/stands out/);
+  expect((await runCommand(['usage', snapshot])).stdout).not.toContain('The resource');
+});
