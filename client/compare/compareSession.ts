@@ -12,7 +12,7 @@ import {
   type WaysForecast,
 } from '#protocol/reports/compare';
 import { FailureError } from '#protocol/messages/errors';
-import { queryText } from '#protocol/wording/queryText';
+import { listText } from '#protocol/wording/queryText';
 import { fits } from '#protocol/messages/schema';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
@@ -34,8 +34,8 @@ export class CompareSession extends ReportSession<CompareReport> {
     tab: ReportTab<CompareReport>,
   ) {
     // A comparison always reads etcd, never the watch cache.
-    const list = plainText(queryText({ ...params.query, serveFrom: undefined }));
-    super(`Compare: ${list}${params.toTheEnd ? ' (all pages)' : ''}`, tab);
+    const query = { ...params.query, serveFrom: undefined };
+    super(`Compare: ${plainText(listText({ query, extent: params.toTheEnd ? 'all' : 1 }))}`, tab);
   }
 
   refresh(): Promise<void> {

@@ -5,6 +5,7 @@ import { SelectedObjects } from '#protocol/messages/explorer';
 import { HistoryEntry, type ListQuery } from '#protocol/model';
 import { commands, views } from '#protocol/names';
 import { fits } from '#protocol/messages/schema';
+import { listOfEntry, type PanelList } from '#protocol/queries/panelList';
 import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
 import { DEMO, recordedSource } from '../connections/knownSource';
@@ -105,9 +106,16 @@ export class Explorer {
     };
   }
 
-  private async run(query: ListQuery, follow = false, opened?: ConnectionHandle): Promise<void> {
+  private async run(
+    query: ListQuery,
+    opened?: ConnectionHandle,
+    repeats?: PanelList,
+  ): Promise<void> {
     const handle = opened ?? (await askForHandle(this.access));
-    if (handle) this.setup.panel.runQuery({ handle, query, follow, onEnd: () => undefined });
+    if (!handle) return;
+
+    const how = { follow: repeats?.extent === 'all', ...(repeats && { repeats }) };
+    this.setup.panel.runQuery({ handle, query, ...how, onEnd: () => undefined });
   }
 
   /** Lists the resource of the object at the cursor, in its namespace. */
@@ -125,13 +133,14 @@ export class Explorer {
   private async runAgain(entry: HistoryEntry): Promise<void> {
     const { connections } = this.setup;
     const source = recordedSource(entry, connections.all());
-    await this.run(entry.query, entry.follow, source && (await connections.ensureOpen(source)));
+    const handle = source && (await connections.ensureOpen(source));
+    await this.run(entry.query, handle, listOfEntry(entry));
   }
 
   /** With a selector, only a list without a limit is streamed. */
   private async runDemoList(streams: boolean): Promise<void> {
     const handle = await this.setup.connections.ensureOpen(DEMO.source);
-    await this.run(streams ? { ...DEMO_LIST, limit: '' } : DEMO_LIST, false, handle);
+    await this.run(streams ? { ...DEMO_LIST, limit: '' } : DEMO_LIST, handle);
   }
 }
 

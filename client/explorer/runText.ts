@@ -4,7 +4,8 @@ import { timeOfDay } from '#common/text/time';
 import { rowsCostText } from '#protocol/wording/costText';
 import { notCountedText } from '#protocol/costs/listCost';
 import type { HistoryEntry } from '#protocol/model';
-import { selectionText } from '#protocol/wording/queryText';
+import { listOfEntry } from '#protocol/queries/panelList';
+import { extentText, revisionText, selectionText } from '#protocol/wording/queryText';
 import { workedOutPlan } from '#protocol/costs/etcdCost';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed } from '#protocol/costs/served';
@@ -16,13 +17,15 @@ export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'fail
 }
 
 /** Describes each option in which two runs of one selection may differ. An unset one is empty, except the limit. */
-function traitsOf({ query, follow }: HistoryEntry): string[] {
-  const { limit, resourceVersion, resourceVersionMatch, continueToken, readMode } = query;
+function traitsOf(entry: HistoryEntry): string[] {
+  const list = listOfEntry(entry);
+  const { query } = list;
+  const { limit, resourceVersionMatch, continueToken, readMode } = query;
   return [
     Number(limit) > 0 ? `limit ${limit}` : 'no limit',
-    follow ? 'all pages' : '',
+    extentText(list.extent),
     readMode === 'auto' ? '' : `as ${readMode}`,
-    resourceVersion && `at ${resourceVersion}`,
+    revisionText(list),
     resourceVersionMatch,
     continueToken && 'continued',
     query.serveFrom ? 'watch cache' : '',

@@ -5,7 +5,7 @@ import type { ConnectionHandle } from '#protocol/messages/handle';
 import { ADVICE_PAGES } from '#protocol/wording/errorAdvice';
 import type { Failure } from '#protocol/messages/errors';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import type { HistoryEntry, ListDone, ListQuery } from '#protocol/model';
+import type { HistoryEntry, ListDone, ListQuery, StoredView } from '#protocol/model';
 import type { LspRequest, SentParams } from '#protocol/messages/lsp';
 import { commands, type Command } from '#protocol/names';
 import type { PanelNotifications, PanelRequests } from '#protocol/messages/panel';
@@ -15,6 +15,7 @@ import {
   type Message,
   type PanelHandlers,
 } from '#protocol/messages/panelRpc';
+import type { PanelList } from '#protocol/queries/panelList';
 import { MAX_PASTE_LENGTH } from '#protocol/queries/queryFiles';
 import type { QueryClient, QueryToExplain } from '#protocol/queries/queryToExplain';
 import type { TokenToInspect } from '#protocol/messages/token';
@@ -34,7 +35,7 @@ import type { LastRun } from '../queries/lastRuns';
 import type { StatusStore } from '../status/statusStore';
 import { ColumnChoices } from './columnChoices';
 import { History } from './history';
-import { keepLastQuery, readLastQuery } from './lastQuery';
+import { keepLastQuery, keptView, readLastQuery } from './lastQuery';
 import { Runs } from './runs';
 
 type Params<M extends keyof PanelRequests> = PanelRequests[M]['params'];
@@ -58,7 +59,7 @@ export interface Workbench {
   /** Cancelling the token ends the etcd call; no editor opens after that. */
   openObject(params: Params<'openObject'>, token: CancellationToken): Promise<void>;
   /** Opens the comparison's page, which asks before it reads. */
-  compare(query: ListQuery): Promise<void>;
+  compare(params: Params<'compare'>): Promise<void>;
 }
 
 /** A query for the page to run, as if the user had typed it. */
@@ -66,6 +67,7 @@ export interface GivenQuery {
   readonly handle: ConnectionHandle;
   readonly query: ListQuery;
   readonly follow: boolean;
+  readonly repeats?: PanelList;
   /** Back returns to the list that this one replaces. */
   readonly isLink?: true;
   readonly client?: QueryClient;
@@ -173,9 +175,13 @@ export class Bridge {
   }
 
   runQuery(given: GivenQuery): void {
-    const { handle, query, follow, isLink, client } = given;
+    const { handle, query, follow, repeats, isLink, client } = given;
     this.given = given;
-    const optional = { ...(isLink && { isLink }), ...(client && { client }) };
+    const optional = {
+      ...(repeats && { repeats }),
+      ...(isLink && { isLink }),
+      ...(client && { client }),
+    };
     this.whenReady('runQuery', { handle, query, follow, ...optional });
   }
 
@@ -232,6 +238,7 @@ export class Bridge {
       checkMatches: ask('etcdList/checkMatches'),
       completeSelector: ask('etcdList/completeSelector'),
       keepQuery: (kept) => keepLastQuery(memory, kept).then(nothing),
+      keepView: ({ listId, view }) => this.keepView(listId, view).then(nothing),
       pastedRequest: ask('etcdList/pastedRequest'),
       examineText: ({ text }) => {
         const paste = explainPaste(text);
@@ -265,7 +272,7 @@ export class Bridge {
       summary,
       decodeToken: ask('etcdList/decodeToken'),
       encodeToken: ask('etcdList/encodeToken'),
-      compare: (query) => workbench.compare(query).then(nothing),
+      compare: (params) => workbench.compare(params).then(nothing),
       copy: ({ text, what, written = false }) =>
         workbench.copy(written ? null : text, what).then(nothing),
       export: async (params) => ({ saved: await workbench.save(params) }),
@@ -347,6 +354,14 @@ export class Bridge {
     const etcdCost = await this.runs.etcdCost(listId);
     if (run?.listId === listId && !run.isOutdated) run.onEnd({ total: run.total, etcdCost });
     return etcdCost;
+  }
+
+  private async keepView(listId: string, view: StoredView): Promise<void> {
+    const entry = this.runs.setView(listId, keptView(view));
+    if (!entry) return;
+
+    await this.history.update(entry);
+    this.refreshHistory();
   }
 
   private async record(entry: HistoryEntry): Promise<void> {

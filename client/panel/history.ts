@@ -2,6 +2,7 @@
 import { headAndTail } from '#protocol/messages/keptRequests';
 import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/messages/schema';
+import { listOfEntry } from '#protocol/queries/panelList';
 import type { Memory } from '../common/memory';
 
 export const maxRuns = 50;
@@ -11,8 +12,10 @@ export const maxSize = 512 * 1024;
 export const historyKey = 'etcdList.history';
 
 /** Equal for runs of one query on one connection. */
-const repeatKey = ({ connection, source, query, follow = false }: HistoryEntry): string =>
-  JSON.stringify([connection, source?.kubeconfig, follow, Object.entries(query).toSorted()]);
+function repeatKey(entry: HistoryEntry): string {
+  const { connection, source, query, extent } = listOfEntry(entry);
+  return JSON.stringify([connection, source?.kubeconfig, extent, Object.entries(query).toSorted()]);
+}
 
 export class History {
   constructor(private readonly memory: Memory) {}
@@ -37,6 +40,12 @@ export class History {
     const entries = bounded([entry, ...others]);
     await this.memory.update(historyKey, entries);
     return entries;
+  }
+
+  /** Gives an entry another view. It keeps its place, and one that was removed stays so. */
+  async update({ at, view }: Required<Pick<HistoryEntry, 'at' | 'view'>>): Promise<void> {
+    const entries = this.entries().map((each) => (each.at === at ? { ...each, view } : each));
+    await this.memory.update(historyKey, entries);
   }
 
   /** Also removes the query's earlier runs, one of which would take its row in Recent. */

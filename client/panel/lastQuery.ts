@@ -1,5 +1,6 @@
 /** The query that the panel showed last in a workspace. */
 import { maskSecrets } from '#common/secrets/maskSecrets';
+import type { StoredView } from '#protocol/model';
 import { KeptQuery } from '#protocol/queries/keptQuery';
 import { valueIfValid } from '#protocol/messages/schema';
 import type { Memory } from '../common/memory';
@@ -25,6 +26,10 @@ export async function keepLastQuery(memory: Memory, { query, example }: KeptQuer
   const kept = { ...query, ...Object.fromEntries(emptied), continueToken: '' };
   await memory.update(queryKey, { query: kept, example });
 }
+
+/** The view to store, without a filter that holds a credential. */
+export const keptView = (view: StoredView): StoredView =>
+  mayKeep(view.filter) ? view : { ...view, filter: '' };
 
 function mayKeep(text: string): boolean {
   return text.length <= MAX_TEXT_LENGTH && maskSecrets(text) === text;

@@ -8,6 +8,7 @@ import type {
   ListEvent,
   ListParams,
   RequestEntry,
+  StoredView,
 } from '#protocol/model';
 import { addTotals } from '#protocol/costs/addTotals';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
@@ -16,6 +17,7 @@ import { skippedIn } from '#protocol/costs/listCost';
 import type { ServedPage } from '#protocol/costs/served';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
+import { maxRuns } from './history';
 
 interface Run {
   /** The history entry that this list continues. */
@@ -30,8 +32,8 @@ interface Run {
 
 export class Runs {
   private readonly running = new Map<string, Run>();
-  /** The list that ended last, which the next one may continue. */
-  private last: { readonly listId: string; readonly entry: HistoryEntry } | undefined;
+  /** The entries of the lists that have ended, the latest last. After Back, an earlier one may be continued. */
+  private readonly ended = new Map<string, HistoryEntry>();
 
   constructor(
     private readonly lsp: LspCaller,
@@ -51,33 +53,50 @@ export class Runs {
     try {
       const done = await this.lsp.request('etcdList/list', params, token);
       const entry = { at, connection, ...(source && { source }), ...entryOf(params, run, done) };
-      this.last = { listId, entry };
+      this.keepEnded(params, entry);
       this.record(entry);
       return done;
     } catch (error) {
       // A refused list read nothing, so a retry continues the same entry.
-      if (before) this.last = { listId, entry: before };
+      if (before) this.keepEnded(params, before);
       throw error;
     } finally {
       this.running.delete(listId);
     }
   }
 
+  private keepEnded({ listId, position }: ListParams, entry: HistoryEntry): void {
+    const { ended } = this;
+    if (position) ended.delete(position.listId);
+    ended.set(listId, entry);
+    const [oldest = ''] = ended.keys();
+    if (ended.size > maxRuns) ended.delete(oldest);
+  }
+
   /** Also adds it to the list's entry in the history, unless a later list has ended. */
   async etcdCost(listId: string): Promise<EtcdCost> {
     const etcdCost = await this.lsp.request('etcdList/etcdCost', { listId });
-    if (this.last?.listId === listId) this.record({ ...this.last.entry, etcdCost });
+    const [lastId, entry] = [...this.ended].at(-1) ?? [];
+    if (entry && lastId === listId) this.record({ ...entry, etcdCost });
     return etcdCost;
   }
 
-  private begin({ position }: ListParams): Run {
-    const { last } = this;
-    if (last?.listId !== position?.listId || !last) {
-      return { before: undefined, requests: [], pages: [], bytes: 0 };
-    }
+  /** Notes how an ended list is shown. Returns its entry, or undefined if it has none. */
+  setView(listId: string, view: StoredView): (HistoryEntry & { view: StoredView }) | undefined {
+    const before = this.ended.get(listId);
+    if (!before) return undefined;
 
-    const { requests, pages = [], bytes = 0 } = last.entry;
-    return { before: last.entry, requests: [...requests], pages: [...pages], bytes };
+    const entry = { ...before, view };
+    this.ended.set(listId, entry);
+    return entry;
+  }
+
+  private begin({ position }: ListParams): Run {
+    const before = position && this.ended.get(position.listId);
+    if (!before) return { before, requests: [], pages: [], bytes: 0 };
+
+    const { requests, pages = [], bytes = 0 } = before;
+    return { before, requests: [...requests], pages: [...pages], bytes };
   }
 
   /** Records finished requests. Returns whether the event belongs to one of these lists. */
@@ -117,6 +136,7 @@ function entryOf(
     ...(skipped > 0 && { skipped }),
     ...(follow && { follow }),
     ...(before && { isContinued: true }),
+    ...(before?.view && { view: before.view }),
     ...(failure && { failure }),
   };
 }

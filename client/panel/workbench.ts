@@ -57,6 +57,6 @@ export function createWorkbench(
       );
       await commands.executeCommand(names.showRecovery, { recovery });
     },
-    compare: (query) => comparison.run(query, false),
+    compare: ({ query, toTheEnd }) => comparison.run(query, toTheEnd),
   };
 }

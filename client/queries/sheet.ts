@@ -10,7 +10,7 @@ import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders, type LeadingLine } from '#protocol/costs/queryLeaders';
 import { isServed } from '#protocol/costs/served';
 import { NOT_CHECKED } from '#protocol/queries/queryFiles';
-import { queryText } from '#protocol/wording/queryText';
+import { listText } from '#protocol/wording/queryText';
 import type { Shown } from '../common/notices';
 import { failureOfRequest } from '../lsp/failure';
 import type { EditorAccess } from './access';
@@ -202,7 +202,7 @@ export class Sheet {
   private headline(index: number): string {
     const { request } = this.parts.file.queries[index] ?? {};
     const text = request
-      ? `${queryText(request.query)}${request.follow ? ' (all pages)' : ''}`
+      ? listText({ query: request.query, extent: request.follow ? 'all' : 1 })
       : '';
     return joined([
       headOf(this.parts.file, index),

@@ -416,6 +416,19 @@ export interface OpenedObject extends ObjectSummary {
   readonly historyKey?: string;
 }
 
+export const GridSort = record({
+  /** Name of the column. */
+  column: text(1000),
+  /** Index into the row's cells, for a column of the resource. */
+  cell: v.exactOptional(whole(0, 1000)),
+  descending: flag,
+});
+export type GridSort = TypeOf<typeof GridSort>;
+
+/** How the panel filters and sorts a list's rows. */
+export const StoredView = record({ filter: text(), sort: v.nullable(GridSort) });
+export type StoredView = TypeOf<typeof StoredView>;
+
 /** One past run, kept without values. */
 export const HistoryEntry = record({
   at: number,
@@ -429,6 +442,8 @@ export const HistoryEntry = record({
   follow: v.exactOptional(flag),
   /** The totals are those of several lists, each continuing the one before. */
   isContinued: v.exactOptional(flag),
+  /** Absent if the rows were neither filtered nor sorted. */
+  view: v.exactOptional(StoredView),
   /** A long run keeps only its first and last requests. */
   requests: listOf(RequestEntry, 10_000),
   /** The requests to an API server, shortened in the same way. */

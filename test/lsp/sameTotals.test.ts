@@ -50,7 +50,7 @@ async function inPanel(
     store.dispatch({ type: 'events', events });
     controller.taken(events);
   });
-  await controller.run(follow);
+  await controller.runGiven({ query: controller.store.state.query, extent: follow ? 'all' : 1 });
   controller.dispose();
   if (store.state.run === null) throw new Error('The panel did not run the list.');
   return store.state.run;

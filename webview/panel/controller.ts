@@ -19,11 +19,17 @@ import type {
   Measure,
 } from '#protocol/model';
 import type { PanelRequest, PanelRequests } from '#protocol/messages/panel';
+import {
+  storedView,
+  type Extent,
+  type ListToRun,
+  type PanelList,
+  type RowView,
+} from '#protocol/queries/panelList';
 import type { QueryToExplain } from '#protocol/queries/queryToExplain';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import { isServed } from '#protocol/costs/served';
 import { readsRest, weightOf } from '#protocol/queries/unlimited';
-import type { CheaperRun } from './explain/cheaperRun';
 import { estimateRest } from './explain/estimateFromRun';
 import { attempt, failureOfError, reportOtherConnection } from './failures';
 import { Explainer } from './explain/explainer';
@@ -35,21 +41,23 @@ import { Outputs } from './export/outputs';
 import {
   handleOfRun,
   canResume,
+  hasEnded,
   indexOfRow,
   isRunning,
   revisionAt,
+  type Run,
   type RunCause,
   type Continuation,
 } from './run/run';
 import { RowSummaries } from './rows/rowSummaries';
-import { lacksToken } from './run/savedRun';
+import { lacksToken, listOfRun, runInBar } from './run/shownList';
 import { workOut } from './run/workOut';
 import { SelectorHelp } from './query/selectorHelp';
 import { hidesRun } from './state';
 import { emptyQuery, sameSelection } from './query/query';
 import type { Store } from './store';
 import { connectionChanged, whyNoRun } from './texts';
-import type { PanelState } from './panelState';
+import type { KeptScreen, PanelState } from './panelState';
 import { Trail } from './rows/trail';
 import { Watcher } from './watch/watcher';
 import type { WatchedRow } from './watch/watchState';
@@ -62,7 +70,14 @@ const debounceMs = 150;
  */
 export type FocusTarget = 'query' | 'start' | 'connections' | 'banner' | CheckResult;
 
-type Start = Omit<Continuation, 'listId'> & Pick<ListParams, 'query' | 'serverCounters'>;
+/** The first list of a run, or one that continues it. `extent` counts the pages from here on. */
+interface Start extends ListToRun, Pick<Continuation, 'cause' | 'continueToken'> {
+  readonly serverCounters?: ListParams['serverCounters'];
+  /** Takes the place of ending the trail. */
+  readonly onBegin?: () => void;
+}
+
+const FRESH = { cause: 'fresh', continueToken: '' } as const;
 
 export class Controller {
   readonly inspector: TokenInspector;
@@ -96,7 +111,10 @@ export class Controller {
     this.names = new NameSuggestions(store, rpc);
     this.selectors = new SelectorHelp(store, rpc);
     this.watcher = new Watcher(store, rpc, () => this.fetchAllPages());
-    this.trail = new Trail(store, rpc, (query, follow) => this.runLink(query, follow));
+    this.trail = new Trail(store, rpc, {
+      run: (list, onBegin) => this.runLink(list, onBegin),
+      restore: (list, kept) => this.restore(list, kept),
+    });
     this.summaries = new RowSummaries(rpc);
     this.outputs = new Outputs(store, rpc);
     this.inspector = new TokenInspector(store, rpc, debounceMs);
@@ -104,6 +122,7 @@ export class Controller {
     store.subscribe((state, previous) => {
       if (previous?.ready) this.refreshAfterChange(state, previous);
       if (state.ready) this.keepQuery(state, previous);
+      if (previous) this.keepView(state, previous);
     });
   }
 
@@ -111,6 +130,24 @@ export class Controller {
     if (previous?.ready && query === previous.query && example === previous.example) return;
 
     this.rpc.call('keepQuery', { query, example }).catch(() => undefined);
+  }
+
+  /** Sends the filter and the sort to the run's entry in the history, which exists once it has ended. */
+  private keepView({ run, view }: PanelState, previous: PanelState): void {
+    if (!run || run.past || isRunning(run)) return;
+
+    const { filter, sort } = view;
+    const isChanged = filter !== previous.view.filter || sort !== previous.view.sort;
+    if (!isChanged && !(storedView(view) && hasEnded(run, previous.run))) return;
+
+    this.rpc
+      .call('keepView', { listId: run.listId, view: { filter, sort } })
+      .catch(() => undefined);
+  }
+
+  /** Notes the filter or the sort that the user chose. */
+  arrange(patch: Partial<RowView>): void {
+    this.store.dispatch({ type: 'view', patch });
   }
 
   /** Refreshes the check, the token and Explain after the connection or the query changes. */
@@ -157,6 +194,13 @@ export class Controller {
       this.store.dispatch({ type: 'intended', intended: null });
     }
 
+    if (intended?.usesContextNamespace && patch.namespace !== undefined) {
+      this.store.dispatch({
+        type: 'intended',
+        intended: { ...intended, usesContextNamespace: false },
+      });
+    }
+
     if (!sameSelection(before, this.store.state.query)) this.selectors.checkAfterEdit(patch);
   }
 
@@ -177,27 +221,38 @@ export class Controller {
     void this.run();
   }
 
-  /** Puts a query from the host into the query bar and runs it. */
-  runGiven(query: ListQuery, follow: boolean): void {
-    this.replaceQuery(query);
-    void this.run(follow);
+  /** Puts a list from the host into the query bar and runs it. */
+  runGiven(list: ListToRun): Promise<void> {
+    this.replaceQuery(list.query);
+    return this.runList({ ...list, query: this.store.state.query });
   }
 
-  /**
-   * Runs a link's query. A link within the context's namespace does not make that namespace the
-   * user's own choice.
-   */
-  private runLink(query: ListQuery, follow: boolean): void {
+  /** A link within the context's namespace does not make that namespace the user's own choice. */
+  private setLinkedQuery(query: ListQuery): void {
     const { namespace, ...rest } = { ...emptyQuery, ...query };
     this.store.dispatch({ type: 'intended', intended: null });
     this.setQuery(namespace === this.store.state.query.namespace ? rest : { ...rest, namespace });
-    void this.run(follow);
+  }
+
+  private runLink(list: ListToRun, onBegin: () => void): void {
+    this.setLinkedQuery(list.query);
+    void this.runList({ ...list, query: this.store.state.query, onBegin });
+  }
+
+  private restore({ query, view }: PanelList, kept: KeptScreen): void {
+    this.watcher.stop();
+    this.stop();
+    this.setLinkedQuery(query);
+    this.store.dispatch({ type: 'back', ...kept, view });
+    if (this.trail.takeWatch(query)) void this.watcher.start();
   }
 
   /** Runs a cheaper way beside the run on the screen. */
-  runCheaper({ query, follow }: CheaperRun): void {
-    if (!hidesRun(this.store.state)) this.store.dispatch({ type: 'pinToCompare' });
-    this.runGiven(query, follow);
+  runCheaper(list: ListToRun): void {
+    const { run } = this.store.state;
+    const isCompared = run !== null && !hidesRun(this.store.state);
+    if (isCompared) this.store.dispatch({ type: 'pinToCompare' });
+    void this.runGiven(isCompared ? { ...list, view: this.trail.listOf(run).view } : list);
   }
 
   explainGiven(given: QueryToExplain): void {
@@ -205,12 +260,19 @@ export class Controller {
     this.explainer.open(given);
   }
 
-  /** Runs the query of the query bar. */
-  async run(follow = false, over: Partial<ListQuery> = {}): Promise<void> {
+  /** Runs the query of the query bar. If that is a past run's, reads as far as that run did. */
+  run(over: Partial<ListQuery> = {}): Promise<void> {
+    const { state } = this.store;
+    const shown = runInBar(state);
+    const extent = shown?.past ? listOfRun(shown).extent : 1;
+    return this.runList({ query: { ...state.query, ...over }, extent });
+  }
+
+  private async runList(list: Omit<Start, keyof typeof FRESH>): Promise<void> {
     if (!this.requireIntended() || !this.requireConnection()) return;
 
-    const query = { ...this.store.state.query, ...over };
-    await this.checkThenList({ query, follow, cause: 'fresh', continueToken: '' });
+    // A run is known by the identity of its query.
+    await this.checkThenList({ ...list, query: { ...list.query }, ...FRESH });
   }
 
   /** Runs the shown list again, between two reads of the API server's metrics. */
@@ -218,22 +280,20 @@ export class Controller {
     const { run } = this.store.state;
     if (!run || !this.requireConnection()) return;
 
-    const { query, follow } = run;
-    await this.checkThenList({
-      query,
-      follow,
-      cause: 'fresh',
-      continueToken: '',
-      serverCounters: true,
-    });
+    const list = { ...this.trail.listOf(run), query: { ...run.query } };
+    await this.checkThenList({ ...list, ...FRESH, serverCounters: true });
   }
 
-  async continueList(cause: RunCause, follow: boolean, continueToken: string): Promise<void> {
+  private async continueList(
+    cause: RunCause,
+    extent: Extent,
+    continueToken: string,
+  ): Promise<void> {
     const { run } = this.store.state;
     if (!run || !this.requireConnection()) return;
 
     const counters = isServed(run.total) && run.total.counts && { serverCounters: true };
-    await this.checkThenList({ query: run.query, follow, cause, continueToken, ...counters });
+    await this.checkThenList({ query: run.query, extent, cause, continueToken, ...counters });
   }
 
   /** Asks the user to choose if the query is meant for another source. */
@@ -330,34 +390,46 @@ export class Controller {
   }
 
   /** Stops the running list, and shows a new one as running. Returns its id. */
-  private begin(start: Start): string {
-    if (start.cause === 'fresh') {
+  private begin({ query, extent, view, cause, continueToken, onBegin }: Start): string {
+    if (cause === 'fresh') {
+      if (onBegin) onBegin();
+      else this.trail.endUnlessAt(query);
       this.watcher.stop();
-      this.trail.endUnlessAt(start.query);
     }
 
     this.stop();
     this.listing = new CancellationTokenSource();
     const listId = `${this.session}-${++this.listNumber}`;
-    this.store.dispatch({ type: 'run', listId, at: Date.now(), ...start });
+    const how = { follow: extent === 'all', cause, continueToken, ...(view && { view }) };
+    this.store.dispatch({ type: 'run', listId, at: Date.now(), query, ...how });
     return listId;
   }
 
   private async list(start: Start, clearance: Clearance, handle: ConnectionHandle): Promise<void> {
     const before = this.store.state.run?.listId ?? '';
     const listId = this.begin(start);
-    const { query, follow, continueToken, serverCounters } = start;
+    const { runs } = this;
+    const { query, extent, continueToken, serverCounters } = start;
     const rows = this.store.state.run?.rowsBefore ?? 0;
     const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
     try {
       const how = { ...clearance, acknowledged: true, cells: true, serverCounters };
-      const params = { listId, query, position, follow, handle, ...how };
+      const params = { listId, query, position, follow: extent === 'all', handle, ...how };
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
+      const { run } = this.store.state;
+      if (run?.listId !== listId) return;
+
+      // Stop may have come too late to end this page, but it ends the later ones.
+      const token = done.failure || runs !== this.runs ? '' : done.total.continue;
+      if (extent !== 'all' && extent > 1 && token !== '') {
+        const rest = { extent: extent - 1, cause: 'nextPage', continueToken: token } as const;
+        await this.list({ ...start, ...rest }, { confirmed: false, measured: false }, handle);
+        return;
+      }
 
       // No API server reports its requests to etcd, so they are worked out afterwards.
-      const { run } = this.store.state;
-      if (run?.listId === listId && run.isWorkingOut) void workOut(this.store, this.rpc, listId);
+      if (run.isWorkingOut) void workOut(this.store, this.rpc, listId);
       this.checkAfterList(done);
     } catch (error) {
       this.store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
@@ -408,9 +480,21 @@ export class Controller {
     this.listing.cancel();
   }
 
-  nextPage(follow: boolean): void {
-    const token = this.store.state.run?.total?.continue ?? '';
-    if (token !== '') void this.continueList('nextPage', follow, token);
+  nextPage(): void {
+    const { run } = this.store.state;
+    if (run) void this.readOn(run, 1);
+  }
+
+  /** Continues a run after its last whole page. */
+  private async readOn(run: Run, extent: Extent): Promise<void> {
+    const { phase, resume, total } = run;
+    if (resume?.token && canResume(run)) await this.continueList('resume', extent, resume.token);
+    else if (phase === 'done' && total?.continue) {
+      await this.continueList('nextPage', extent, total.continue);
+    } else if (phase === 'stopped' && this.requireConnection()) {
+      // It has no whole page.
+      await this.checkThenList({ ...this.trail.listOf(run), extent, ...FRESH });
+    }
   }
 
   /** Fetches the remaining pages. Asks first if the rest is large, as a list without a limit does. */
@@ -435,26 +519,17 @@ export class Controller {
       if (!(await this.attempt(() => this.confirm(query, text)))) return;
     }
 
-    const token = run.total?.continue;
-    if (token && runs === this.runs) await this.continueList('nextPage', true, token);
+    if (runs === this.runs) await this.readOn(run, 'all');
   }
 
   /** Continues with the token that a 410 offered. The new rows come from a later snapshot. */
   continueAtLatest(): void {
     const { run } = this.store.state;
     const token = run?.failure?.continueToken;
-    if (run && token) void this.continueList('laterSnapshot', run.follow, token);
+    if (run && token) void this.continueList('laterSnapshot', run.follow ? 'all' : 1, token);
   }
 
-  /** Continues an interrupted list after its last complete page. */
-  resume(): void {
-    const { run } = this.store.state;
-    if (!run?.resume || !canResume(run)) return;
-
-    void this.continueList('resume', run.follow, run.resume.token);
-  }
-
-  /** Runs the query again from its first page, at the latest revision. */
+  /** Runs the list again from its first page, at the latest revision. */
   startAgain(over: Partial<ListQuery> = {}): void {
     if (!this.requireConnection()) return;
 
@@ -464,11 +539,12 @@ export class Controller {
       ...(state.run && !lacksToken(state.run) ? state.run.query : state.query),
       ...over,
     };
+    const shown = state.run ? this.trail.listOf(state.run) : { extent: 1 };
     if (state.run && !state.run.past) this.store.dispatch({ type: 'intended', intended: null });
 
     // Skipping applies to this run only, so it does not go into the query bar.
     this.setQuery(over.skipUnreadable === false ? { ...query, skipUnreadable } : query);
-    void this.run(state.run?.follow ?? false, { skipUnreadable });
+    void this.runList({ ...shown, query: { ...this.store.state.query, skipUnreadable } });
   }
 
   showPast(entry: HistoryEntry): void {
@@ -557,15 +633,24 @@ export class Controller {
   compare(): void {
     if (!this.requireIntended() || !this.requireConnection()) return;
 
-    this.send('compare', this.store.state.query);
+    const { state } = this.store;
+    const shown = runInBar(state);
+    const toTheEnd = shown !== undefined && listOfRun(shown).extent === 'all';
+    this.send('compare', { query: state.query, toTheEnd });
   }
 
-  /** Adds the label to the selector and lists again. */
+  /** Adds the label to the selector, and lists again. Back returns. */
   filterByLabel(label: string): void {
-    const { run, query } = this.store.state;
-    const { labelSelector } = run?.query ?? query;
-    const all = labelSelector.trim() === '' ? [] : [labelSelector];
-    this.startAgain({ labelSelector: [...all, label].join(','), continueToken: '' });
+    const { run } = this.store.state;
+    if (!run) return;
+
+    const { query, extent, view } = this.trail.listOf(run);
+    const labelSelector =
+      query.labelSelector.trim() === '' ? label : `${query.labelSelector},${label}`;
+    this.trail.goTo(
+      { ...query, labelSelector, continueToken: '', named: undefined },
+      { extent, view },
+    );
   }
 
   /** Null restores the default columns. */

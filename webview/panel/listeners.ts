@@ -24,13 +24,13 @@ export function listeners(
     inspectToken: (given) => controller().inspector.inspect(given),
     shown: () => controller().inspector.checkAgain(),
     focusQuery: () => controller().focus('start'),
-    runQuery: ({ handle, query, follow, isLink, client }) => {
+    runQuery: ({ handle, query, follow, repeats, isLink, client }) => {
       if (!isStillOpen(handle, store.state.status)) {
         store.dispatch({ type: 'trouble', failure: connectionChanged });
       } else if (isLink) controller().trail.goTo(query);
       else {
         store.dispatch({ type: 'tab', tab: 'rows' });
-        controller().runGiven(query, follow);
+        void controller().runGiven(repeats ?? { query, extent: follow ? 'all' : 1 });
         controller().explainer.setClient(client);
       }
     },

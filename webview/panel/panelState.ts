@@ -3,6 +3,7 @@ import type { Failure } from '#protocol/messages/errors';
 import type { CheckResult, QueryProblem } from '#protocol/queries/check';
 import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
 import type { KeptQuery } from '#protocol/queries/keptQuery';
+import type { PanelList, RowView } from '#protocol/queries/panelList';
 import type { LinkName } from '#protocol/messages/links';
 import type { HistoryEntry, ListQuery, ResourceEntry } from '#protocol/model';
 import type { ConnectionStatus } from '#protocol/connections/status';
@@ -15,19 +16,25 @@ import type { ExplainState } from './explain/explainState';
 import type { TokenState } from './tokens/tokenState';
 import type { WatchState } from './watch/watchState';
 
-/** A list that a link left or led to. */
-export interface TrailStep {
+/** How the user came to a list. */
+export interface Arrival {
   readonly query: ListQuery;
-  readonly follow: boolean;
-  readonly filter: string;
-  /** The key of the row to select. Defaults to the `startRow`. */
-  readonly selected?: string | undefined;
   /** Watch was on when a link left this list. */
   readonly wasWatched?: boolean;
   /** A link filled in the selectors. */
   readonly isLink?: boolean;
   /** The link to offer if the list is empty. */
   readonly next?: { readonly name: LinkName; readonly query: ListQuery } | undefined;
+}
+
+export type KeptScreen = Pick<PanelState, 'watch'> & { readonly run: Run };
+
+/** A list that a link left. */
+export interface TrailStep {
+  readonly list: PanelList;
+  readonly arrival: Arrival;
+  /** Undefined if Back must read the list again. */
+  readonly kept: KeptScreen | undefined;
 }
 
 export interface PanelState {
@@ -57,6 +64,8 @@ export interface PanelState {
   /** How often Why? was pressed. Each press shows the explanation of the run. */
   readonly whyPresses: number;
   readonly run: Run | null;
+  /** How the run's rows are shown. `selected` is the row to start on: only the grid knows the current one. */
+  readonly view: RowView;
   /** The lists that Back returns to, the latest last. */
   readonly trail: readonly TrailStep[];
   readonly watch: WatchState;

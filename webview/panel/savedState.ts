@@ -40,14 +40,17 @@ export const maxSavedText = 100_000;
 export function savedState(state: PanelState): SavedState {
   const { query, tab, token, detailsOpen: details, isPinAutomatic } = state;
   const origin = token.origin && { tokenOrigin: token.origin };
-  const runs = { run: savedRun(state.run), pinned: savedRun(state.pinned?.run ?? null) };
+  const runs = {
+    run: savedRun(state.run, state.view),
+    pinned: savedRun(state.pinned?.run ?? null),
+  };
   return { query, tab, tokenText: cut(token.text), ...origin, details, ...runs, isPinAutomatic };
 }
 
 /** The parts of the state that `savedState` depends on. */
 export function savedParts(state: PanelState): readonly unknown[] {
-  const { query, tab, token, detailsOpen, run, pinned } = state;
-  return [query, tab, token.text, token.origin, detailsOpen, canPin(run) && run, pinned];
+  const { query, tab, token, detailsOpen, run, view, pinned } = state;
+  return [query, tab, token.text, token.origin, detailsOpen, canPin(run) && run, view, pinned];
 }
 
 export function restoredRuns(saved?: SavedState): Pick<PanelState, 'run' | 'pinned'> {

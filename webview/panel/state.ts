@@ -2,6 +2,7 @@
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { Failure } from '#protocol/messages/errors';
 import type { CheckResult, QueryProblem } from '#protocol/queries/check';
+import type { KeptQuery } from '#protocol/queries/keptQuery';
 import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
 import type {
   ColumnChoice,
@@ -13,6 +14,7 @@ import type {
 } from '#protocol/model';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelStart, PanelTab, SourceChoice } from '#protocol/messages/panel';
+import { PLAIN_VIEW, type ListToRun, type RowView } from '#protocol/queries/panelList';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './query/demoExample';
@@ -34,8 +36,8 @@ import { afterRecovery, afterServer } from './serverState';
 import { intendedByEntry, isOpen, type IntendedSource } from './query/sourceChoices';
 import { nothingExplained, reduceExplain, type ExplainMessage } from './explain/explainState';
 import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from './tokens/tokenState';
-import type { PanelState } from './panelState';
-import { noWatch, type WatchState } from './watch/watchState';
+import type { KeptScreen, PanelState } from './panelState';
+import { isOn, noWatch, type WatchState } from './watch/watchState';
 
 export type Message =
   | { readonly type: 'started'; readonly start: PanelStart }
@@ -58,11 +60,13 @@ export type Message =
   | { readonly type: 'tab'; readonly tab: PanelTab }
   | { readonly type: 'request'; readonly n: number }
   | { readonly type: 'trail'; readonly trail: PanelState['trail'] }
+  | { readonly type: 'view'; readonly patch: Partial<RowView> }
+  | ({ readonly type: 'back'; readonly view: RowView } & KeptScreen)
   | { readonly type: 'pin'; readonly isOn: boolean }
   | { readonly type: 'pinToCompare' }
   | { readonly type: 'why' }
   | { readonly type: 'details'; readonly open: boolean }
-  | ({ readonly type: 'run'; readonly at: number; readonly query: ListQuery } & Continuation)
+  | ({ readonly type: 'run'; readonly at: number } & Omit<ListToRun, 'extent'> & Continuation)
   | { readonly type: 'watchCaches'; readonly watchCaches: readonly WatchCacheInfo[] }
   | {
       readonly type: 'columnChoice';
@@ -108,6 +112,7 @@ export function initialState(saved?: SavedState): PanelState {
     whyPresses: 0,
     ...restoredRuns(saved),
     isPinAutomatic: saved?.isPinAutomatic ?? false,
+    view: saved?.run?.entry.view ?? PLAIN_VIEW,
     trail: [],
     watch: noWatch,
     token: emptyToken(saved),
@@ -125,7 +130,7 @@ export function initialState(saved?: SavedState): PanelState {
 
 type RunMessage = Extract<
   Message,
-  { type: 'run' | 'events' | 'stopping' | 'done' | 'refused' | 'past' | 'server' }
+  { type: 'run' | 'events' | 'stopping' | 'done' | 'refused' | 'past' | 'back' | 'server' }
 >;
 type HostMessage = Extract<
   Message,
@@ -166,6 +171,8 @@ export function reduce(state: PanelState, message: Message): PanelState {
       return { ...state, tab: 'explain', whyPresses: state.whyPresses + 1 };
     case 'trail':
       return { ...state, trail: message.trail };
+    case 'view':
+      return { ...state, view: { ...state.view, ...message.patch } };
     case 'details':
       return { ...state, detailsOpen: message.open };
     case 'pin':
@@ -200,11 +207,15 @@ function pinBeside(state: PanelState, query: ListQuery): PanelState['pinned'] {
 }
 
 function withEtcdCost(state: PanelState, listId: string, etcdCost: EtcdCost): PanelState {
-  const { run, pinned } = state;
+  const { run, pinned, trail } = state;
   const worked = (before: Run): Run => ({ ...before, etcdCost, isWorkingOut: false });
   return {
     ...state,
     run: run?.listId === listId ? worked(run) : run,
+    trail: trail.map(({ kept, ...step }) => ({
+      ...step,
+      kept: kept?.run.listId === listId ? { ...kept, run: worked(kept.run) } : kept,
+    })),
     pinned: pinned?.run.listId === listId ? figuresOf(worked(pinned.run)) : pinned,
   };
 }
@@ -279,11 +290,14 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
       return {
         ...edited(state, { ...emptyQuery, ...message.entry.query }),
         run: pastRun(message.entry),
+        view: message.entry.view ?? PLAIN_VIEW,
         pinned: pinBeside(state, message.entry.query),
         watch: noWatch,
         intended: unmet(intendedByEntry(message.entry, state.connections), state.status),
         tab: 'roundTrips',
       };
+    case 'back':
+      return returned(state, message);
     case 'server':
       return afterServer(state, message.recovered, message.failure);
     case 'events':
@@ -301,6 +315,22 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
   }
 }
 
+/** Shows the screen that a link left. Its watch is off until it has started again. */
+function returned(
+  state: PanelState,
+  { run, watch, view }: KeptScreen & { view: RowView },
+): PanelState {
+  return {
+    ...state,
+    run,
+    view,
+    watch: { ...watch, status: isOn(watch) ? noWatch.status : watch.status, incoming: [] },
+    pinned: pinBeside(state, run.query),
+    trouble: null,
+    pastedErrors: [],
+  };
+}
+
 type Begin = Extract<Message, { type: 'run' }>;
 
 function begun(state: PanelState, message: Begin): PanelState {
@@ -313,9 +343,16 @@ function begun(state: PanelState, message: Begin): PanelState {
     counting: false,
     tab: message.cause === 'nextPage' ? state.tab : tabForNewList(state.tab),
     run: started(state, message),
+    view: message.cause === 'fresh' ? viewOfNewList(state, message) : state.view,
     pinned: pinBeside(state, message.query),
     watch: message.cause === 'fresh' ? noWatch : state.watch,
   };
+}
+
+/** A typed query keeps the filter. It keeps the sort only if it has not changed. */
+function viewOfNewList({ run, view: { filter, sort } }: PanelState, begin: Begin): RowView {
+  const isSame = run !== null && sameQuery(run.query, begin.query);
+  return begin.view ?? { filter, sort: isSame ? sort : null };
 }
 
 function started({ run, status }: PanelState, message: Begin): Run {
@@ -397,6 +434,22 @@ function withoutOtherRun(state: PanelState, status: ConnectionStatus): PanelStat
   return { ...state, run: null, watch: noWatch, tab: hasOwnInput ? tab : 'rows' };
 }
 
+/** The query on a new connection. One that was meant for this source gets no example or other namespace. */
+function queryForSource(state: PanelState, status: ConnectionStatus): KeptQuery {
+  const { intended, query, example } = state;
+  if (status.state !== 'connected' || !intended || !isOpen(intended.source, status)) {
+    return queryOnConnection(state, status);
+  }
+
+  if (intended.usesContextNamespace) {
+    const namespace = status.contextNamespace ?? query.namespace;
+    return { query: { ...query, namespace }, example: 'contextNamespace' };
+  }
+
+  const isOwn = example === 'shown' ? status.isDemo : example !== 'contextNamespace';
+  return { query, example: isOwn ? example : 'due' };
+}
+
 /** Applies a new status, and drops the run and the suggestions that came from another cluster. */
 function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
   const isConnected = status.state === 'connected';
@@ -409,7 +462,7 @@ function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
     ? {}
     : {
         connectionNumber: state.connectionNumber + 1,
-        ...queryOnConnection(state, status),
+        ...queryForSource(state, status),
         trail: [],
         unmatched: [],
         namespaces: [],

@@ -14,6 +14,8 @@ import type {
   SelectorPosition,
 } from '../queries/check';
 import type { KeptQuery } from '../queries/keptQuery';
+import type { PanelList } from '../queries/panelList';
+import type { CompareParams } from '../reports/compare';
 import type {
   ColumnChoice,
   CommandsParams,
@@ -27,6 +29,7 @@ import type {
   ObjectSummary,
   QueryCommands,
   ResourceEntry,
+  StoredView,
   Taken,
   ListRow,
 } from '../model';
@@ -101,6 +104,8 @@ export interface PanelRequests {
   completeSelector: { params: SelectorPosition; result: SelectorCompletions };
   /** Keeps the query for the next panel of this workspace. */
   keepQuery: { params: KeptQuery; result: null };
+  /** Adds the filter and the sort of a list that has ended to its entry in the history. */
+  keepView: { params: { readonly listId: string; readonly view: StoredView }; result: null };
   /** Before a read without a limit: count, then ask. */
   measure: { params: WithHandle<ListQuery>; result: Measure };
   /** Reads from etcd only when the user selects Measure. */
@@ -163,7 +168,7 @@ export interface PanelRequests {
   openSetting: { params: { readonly id: string }; result: null };
   openCheaperGuide: { params: null; result: null };
   /** Opens the page that compares ways to read. */
-  compare: { params: ListQuery; result: null };
+  compare: { params: CompareParams; result: null };
   /** Asks the user before a read of everything, or before a watch cache is filled. */
   confirmUnlimited: {
     params: WithHandle<{ text: string; resource: string; fillsCache?: boolean }>;
@@ -195,6 +200,8 @@ export interface PanelNotifications {
     readonly handle: ConnectionHandle;
     readonly query: ListQuery;
     readonly follow: boolean;
+    /** The earlier list that this one repeats, with its extent and its view. */
+    readonly repeats?: PanelList;
     /** Back returns to the list that this one replaces. */
     readonly isLink?: true;
     /** Who sends the query, for Explain's advice. */

@@ -99,8 +99,8 @@ it.each<[string, ClusterName, Step[], string]>([
   expect(await play(await startClusters(), first, steps)).toEqual({ faults: [], tools });
 });
 
-it.each(NAMES)('stops, resumes, watches and goes back: %s', async (first) => {
-  const names = ['stop', 'resume', 'watch', 'follow a link', 'back'];
+it.each(NAMES)('stops, goes on, watches and goes back: %s', async (first) => {
+  const names = ['stop', 'go on after Stop', 'watch', 'follow a link', 'back'];
   const steps = [run, step('next page', 2), ...names.map((name) => step(name, LONG))];
   const taken = new Set<string>();
   expect((await play(await startClusters(), first, steps, taken)).faults).toEqual([]);

@@ -267,28 +267,28 @@ describe.skipIf(noBrowser)('running a list', () => {
   });
 
   describe('after an interruption', () => {
-    it('resumes after the last complete page', async () => {
+    it('goes on after the last complete page', async () => {
       await open(interruptedList(gone), { height: 1600 });
       await panel.run();
       await says(gone.sentence);
       expect(await names()).toHaveLength(25);
       panel.host.list = rest;
-      await panel.button('Resume').click();
+      await panel.button('Fetch all pages').click();
       await says('30 rows · complete');
       expect(await names()).toEqual(data.rows(0, 30).map(({ name }) => name));
       expect(lists()[1]?.position?.continueToken).toBe('token-2');
     });
 
-    it('resumes after Stop', async () => {
+    it('goes on with Next page after Stop', async () => {
       await open(interruptedList({ code: 'cancelled', sentence: 'Stopped.' }));
       await panel.run();
       await says('25 rows so far');
       await panel.button('Stop').click();
       await says('25 rows · stopped');
       panel.host.list = rest;
-      await panel.button('Resume').click();
+      await panel.button('Next page').click();
       await says('30 rows · complete');
-      expect(await panel.button('Resume').count()).toBe(0);
+      expect(lists()[1]).toMatchObject({ position: { continueToken: 'token-2' }, follow: false });
     });
 
     it('shows no cost when nothing was read', async () => {

@@ -6,6 +6,7 @@ import { ADVISED_LIMIT, mayNameNamespace, needsLargerPages } from '#protocol/cos
 import { servedByOf } from '#protocol/costs/costPlan';
 import { joinEtcdPages } from '#protocol/costs/etcdCost';
 import type { ListQuery } from '#protocol/model';
+import type { Extent, ListToRun } from '#protocol/queries/panelList';
 import type { QueryClient } from '#protocol/queries/queryToExplain';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import { hasSkipped } from '#protocol/costs/served';
@@ -13,15 +14,14 @@ import type { PanelState } from '../panelState';
 import { figuresOf } from '../run/pinnedRun';
 import { isElsewhere, type Run } from '../run/run';
 import { sum } from '../run/runPages';
+import { listOfRun } from '../run/shownList';
 
 /** A list that reads fewer objects is too cheap for the offer of a namespace. */
 const MIN_OBJECTS_READ = 500;
 
-export interface CheaperRun {
+/** Reads as far as the run that it is compared with. */
+export interface CheaperRun extends ListToRun {
   readonly label: string;
-  readonly query: ListQuery;
-  /** Reads all pages, to return the same rows as the run that it is compared with. */
-  readonly follow: boolean;
 }
 
 /**
@@ -38,23 +38,26 @@ export function cheaperRun(
 
   const query = { ...explain.query, continueToken: '' };
   const hasRun = run !== null && sameQuery(run.query, query) && !isElsewhere(run, status);
-  const hasReadAll = hasRun && isComplete(run) && (name === 'pages' || run.tokens.length > 0);
+  const hasReadAll = hasRun && isComplete(run);
+  const inPages = { label: 'Run', query: { ...query, limit: String(ADVISED_LIMIT) } };
+
+  // A first page with another limit has other rows.
+  if (name === 'largerPages') return hasReadAll ? { ...inPages, extent: 'all' } : undefined;
 
   // kubectl and --follow read the whole list, so a first page would show a gain that they never get.
-  const follow = hasReadAll || client !== undefined;
-  if (name === 'pages' || name === 'largerPages') {
-    return { label: 'Run', query: { ...query, limit: String(ADVISED_LIMIT) }, follow };
-  }
+  let extent: Extent = hasRun ? listOfRun(run).extent : 1;
+  if (client) extent = 'all';
+  if (name === 'pages') return { ...inPages, extent: hasReadAll ? 'all' : extent };
 
   // Without an API server, the run would read etcd all the same.
   if (name === 'resourceVersion0' && status.source.kind === 'context') {
     const anyVersion: ListQuery = { ...query, resourceVersion: '0', resourceVersionMatch: '' };
-    return { label: 'Run', query: anyVersion, follow };
+    return { label: 'Run', query: anyVersion, extent };
   }
 
   const namespace = name === 'oneNamespace' && hasRun ? onlyNamespace(run) : '';
   if (namespace === '') return undefined;
-  return { label: `Run in ${cellText(namespace)}`, query: { ...query, namespace }, follow };
+  return { label: `Run in ${cellText(namespace)}`, query: { ...query, namespace }, extent };
 }
 
 /** The one change that is likely to make this run much cheaper. Its label gives the reason. */
@@ -64,7 +67,7 @@ export function chooseOffer(run: Run): CheaperRun | undefined {
 
   const { query, rowCount } = run;
   const pages = run.tokens.length + 1;
-  const follow = pages > 1;
+  const extent = pages > 1 ? 'all' : 1;
   const { keys, scanned, bytes } = figuresOf(run);
   const read = scanned ?? keys ?? joinEtcdPages(run.etcdCost?.lists)?.evaluated ?? 0;
   const isWasteful = read >= MIN_OBJECTS_READ && read > 2 * rowCount;
@@ -72,7 +75,7 @@ export function chooseOffer(run: Run): CheaperRun | undefined {
   if (namespace !== '') {
     const matches = rowCount === 1 ? 'The only match is' : `All ${thousands(rowCount)} matches are`;
     const label = `${matches} now in ${cellText(namespace)}.`;
-    return { label, query: { ...query, namespace }, follow };
+    return { label, query: { ...query, namespace }, extent };
   }
 
   const sent = run.served ? bytes : sum(run.rowChunks.flat().map(({ size }) => size));
@@ -80,7 +83,7 @@ export function chooseOffer(run: Run): CheaperRun | undefined {
   if (!needsLargerPages(paging)) return undefined;
 
   const label = `Pages of ${ADVISED_LIMIT} take fewer requests, but each reply is larger.`;
-  return { label, query: { ...query, limit: String(ADVISED_LIMIT) }, follow };
+  return { label, query: { ...query, limit: String(ADVISED_LIMIT) }, extent };
 }
 
 const isComplete = ({ phase, total }: Run): boolean => phase === 'done' && total?.continue === '';

@@ -6,7 +6,7 @@ import type { ExportFormat } from '#protocol/messages/panel';
 import { attempt, reportOtherConnection } from '../failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { lacksToken } from '../run/savedRun';
+import { lacksToken } from '../run/shownList';
 import { clusterKey, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
 import type { CopiedTable } from './tableText';
@@ -149,7 +149,6 @@ function writeClipboard(texts: Readonly<Record<string, string>>): boolean {
   };
 
   document.addEventListener('copy', write);
-  // oxlint-disable-next-line typescript/no-deprecated -- nothing else makes a copy event
   document.execCommand('copy');
   document.removeEventListener('copy', write);
   return isWritten;

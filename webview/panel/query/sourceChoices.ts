@@ -31,6 +31,8 @@ export interface IntendedSource {
   readonly by: 'paste' | 'history';
   /** A run of the history may only be looked at, so it says nothing until it is to run again. */
   readonly isShown: boolean;
+  /** The pasted command names no namespace, so it reads that of its context. */
+  readonly usesContextNamespace?: boolean;
 }
 
 export function intendedByPaste(id: string, choices: readonly SourceChoice[]): IntendedSource {

@@ -2,17 +2,9 @@
  * Which rows the grid shows and in what order. Works in small steps, so that 100,000 rows never hold
  * the page for long.
  */
-import type { ListRow } from '#protocol/model';
+import type { GridSort, ListRow } from '#protocol/model';
 import { hasState, isStateWord } from '#protocol/rows/cellStates';
 import { columnOrder, searchedText, type CompareRows } from '#protocol/rows/columns';
-
-export interface GridSort {
-  /** Name of the column. */
-  readonly column: string;
-  /** Index into the row's cells, for a column of the resource. */
-  readonly cell?: number;
-  readonly descending: boolean;
-}
 
 export const compareOf = ({ column, cell }: GridSort): CompareRows => columnOrder(column, cell);
 

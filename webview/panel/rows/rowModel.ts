@@ -1,6 +1,6 @@
 /** Maps grid positions to rows, and to dividers between revisions. */
-import type { ListRow } from '#protocol/model';
-import { arrange, compareOf, type GridSort, matchesFilter } from './arrange';
+import type { GridSort, ListRow } from '#protocol/model';
+import { arrange, compareOf, matchesFilter } from './arrange';
 import type { Snapshot } from '../run/run';
 import type { WatchedRow } from '../watch/watchState';
 

@@ -4,32 +4,56 @@ import { linkTitles, type LinkName } from '#protocol/messages/links';
 import type { ListQuery, ListRow, ObjectLinks } from '#protocol/model';
 import type { PanelRequests } from '#protocol/messages/panel';
 import type { PanelClient } from '#protocol/messages/panelRpc';
+import { PLAIN_VIEW, type ListToRun, type PanelList } from '#protocol/queries/panelList';
+import { exactRevision } from '#protocol/wording/queryText';
 import { attempt } from '../failures';
-import type { TrailStep } from '../panelState';
+import type { Arrival, KeptScreen, TrailStep } from '../panelState';
 import { sameSelection } from '../query/query';
-import { isElsewhere } from '../run/run';
+import { isElsewhere, isRunning, requestsOf, type Run } from '../run/run';
+import { shownList } from '../run/shownList';
 import type { Store } from '../store';
 import { isOn } from '../watch/watchState';
 
 const MAX_STEPS = 50;
 
+/**
+ * The rows and requests that all steps together keep in memory. Back reads the other lists again.
+ * @internal
+ */
+export const MAX_KEPT_ROWS = 50_000;
+
 interface TrailGrid {
-  readonly keys: { readonly activeRow: ListRow | undefined };
-  readonly typedFilter: string;
-  setFilter(text: string): void;
+  readonly keys: { readonly activeRow: Pick<ListRow, 'key'> | undefined };
+  /** Applies a filter that is still being typed. */
   applyFilter(): void;
 }
+
+interface Navigator {
+  /** Calls `onBegin` just before the list replaces the shown one, so not if the user declines it. */
+  run(list: ListToRun, onBegin: () => void): void;
+  /** Shows a list again without reading it. */
+  restore(list: PanelList, kept: KeptScreen): void;
+}
+
+type Way = Partial<Omit<ListToRun, 'query'>> & Pick<Arrival, 'isLink' | 'next'>;
 
 export class Trail {
   /** Set once the page has a grid. */
   grid: TrailGrid | undefined;
-  private last: TrailStep | undefined;
+  private last: Arrival | undefined;
 
   constructor(
     private readonly store: Store,
     private readonly rpc: PanelClient,
-    private readonly run: (query: ListQuery, follow: boolean) => void,
+    private readonly navigator: Navigator,
   ) {}
+
+  /** The run's list as the user has it now, with the selected row. */
+  listOf(run: Run): PanelList {
+    this.grid?.applyFilter();
+    const list = shownList(run, this.store.state);
+    return { ...list, view: { ...list.view, selected: this.grid?.keys.activeRow?.key } };
+  }
 
   /** Reads the row's object, since a row has neither its selector nor its owner. */
   async follow(name: LinkName, object: PanelRequests['links']['params']): Promise<void> {
@@ -47,9 +71,11 @@ export class Trail {
     // If Pods were never created, an Event of their owner says why.
     const nextName = links.replicaSets ? 'replicaSets' : 'events';
     const next = name === 'pods' ? links[nextName] : undefined;
-    const offer = next && 'query' in next ? ({ name: nextName, ...next } as const) : undefined;
+    const offer: Arrival['next'] =
+      next && 'query' in next ? { name: nextName, query: this.linked(next.query) } : undefined;
     if ('query' in link) {
-      this.goTo(link.query, { isLink: true, next: offer, filter: link.filter ?? '' });
+      const view = { ...PLAIN_VIEW, filter: link.filter ?? '' };
+      this.goTo(this.linked(link.query), { isLink: true, next: offer, view });
     } else {
       this.store.dispatch({
         type: 'trouble',
@@ -58,26 +84,36 @@ export class Trail {
     }
   }
 
-  goTo(query: ListQuery, how: Partial<TrailStep> = { isLink: true }): void {
+  /** A link's query. From a list of an earlier revision, it leads to the objects of that time. */
+  linked(query: ListQuery): ListQuery {
+    const { state } = this.store;
+    const resourceVersion = state.run && exactRevision(shownList(state.run, state));
+    return resourceVersion ? { ...query, resourceVersion, resourceVersionMatch: 'Exact' } : query;
+  }
+
+  /** Runs another list, from which Back returns to the shown one. */
+  goTo(query: ListQuery, way: Way = { isLink: true }): void {
+    const { extent = 1, view = PLAIN_VIEW, ...arrival } = way;
+    this.store.dispatch({ type: 'tab', tab: 'rows' });
+    this.navigator.run({ query, extent, view }, () =>
+      this.arrive({ query, ...arrival }, this.withShownList()),
+    );
+  }
+
+  private withShownList(): readonly TrailStep[] {
     const { run, status, trail, watch } = this.store.state;
-    const { grid } = this;
-    const place = {
-      filter: grid?.typedFilter ?? '',
-      selected: grid?.keys.activeRow?.key,
-      wasWatched: isOn(watch),
+    if (!run || isElsewhere(run, status)) return trail;
+
+    const step: TrailStep = {
+      list: this.listOf(run),
+      arrival: { ...this.stepOf(run.query), query: run.query, wasWatched: isOn(watch) },
+      kept: isRunning(run) ? undefined : { run, watch },
     };
-    const steps = [...trail];
-
-    // After a list that the user declined, the run that is still shown has its step already.
-    if (run && !isElsewhere(run, status) && trail.at(-1)?.query !== run.query) {
-      steps.push({ ...this.stepOf(run.query), ...place, query: run.query, follow: run.follow });
-    }
-
-    this.show({ query, follow: false, filter: '', ...how }, steps.slice(-MAX_STEPS));
+    return withinBudget([...trail, step].slice(-MAX_STEPS));
   }
 
   /** Undefined unless a link or Back led to this query. */
-  stepOf(query: ListQuery): TrailStep | undefined {
+  stepOf(query: ListQuery): Arrival | undefined {
     return this.last && sameSelection(this.last.query, query) ? this.last : undefined;
   }
 
@@ -92,10 +128,7 @@ export class Trail {
 
   /** A query that the user chose in another way ends the trail: Back would skip a list. */
   endUnlessAt(query: ListQuery): void {
-    if (this.stepOf(query)) return;
-
-    this.last = undefined;
-    this.store.dispatch({ type: 'trail', trail: [] });
+    if (!this.stepOf(query)) this.arrive(undefined, []);
   }
 
   /** The edit that clears the selectors that a link filled in, since they fit only its resource. */
@@ -111,15 +144,36 @@ export class Trail {
   back(): void {
     const { trail } = this.store.state;
     const step = trail.at(-1);
-    if (step) this.show(step, trail.slice(0, -1));
+    if (!step) return;
+
+    const { list, arrival, kept } = step;
+    const stepBack = (): void => this.arrive(arrival, this.store.state.trail.slice(0, -1));
+    this.grid?.applyFilter();
+    this.store.dispatch({ type: 'tab', tab: 'rows' });
+    if (kept) {
+      stepBack();
+      this.navigator.restore(list, kept);
+    } else this.navigator.run(list, stepBack);
   }
 
-  private show(step: TrailStep, trail: readonly TrailStep[]): void {
-    this.last = step;
+  private arrive(arrival: Arrival | undefined, trail: readonly TrailStep[]): void {
+    this.last = arrival;
     this.store.dispatch({ type: 'trail', trail });
-    this.store.dispatch({ type: 'tab', tab: 'rows' });
-    this.grid?.setFilter(step.filter);
-    this.grid?.applyFilter();
-    this.run(step.query, step.follow);
   }
+}
+
+/** Drops the rows that do not fit into memory. The latest steps keep theirs first. */
+function withinBudget(steps: readonly TrailStep[]): TrailStep[] {
+  let room = MAX_KEPT_ROWS;
+  const latestFirst = steps.toReversed().map((step) => {
+    if (!step.kept) return step;
+
+    const { run, watch } = step.kept;
+    const size = run.rowCount + requestsOf(run).length + (watch.rows?.length ?? 0);
+    if (size > room) return { ...step, kept: undefined };
+
+    room -= size;
+    return step;
+  });
+  return latestFirst.toReversed();
 }

@@ -9,16 +9,18 @@ import { listCost } from '#protocol/costs/listCost';
 import { missingLane } from '#protocol/costs/measuredPlan';
 import { amountText } from '#protocol/wording/planFigures';
 import { keysLabel } from '#protocol/wording/planLabels';
-import { queryText } from '#protocol/wording/queryText';
+import { listText } from '#protocol/wording/queryText';
 import { sameSource } from '#protocol/connections/sources';
-import { isRunning, progressOf, type Run } from './run';
+import type { ConnectionStatus } from '#protocol/connections/status';
+import { isServed } from '#protocol/costs/served';
+import { isOfOtherSource, isRunning, progressOf, type Run } from './run';
 import { barsOf } from './runPages';
 import { planOfRun } from './runPlan';
+import { listOfRun } from './shownList';
 
 export interface PinnedFigures {
   /** Without its rows. */
   readonly run: Run;
-  readonly query: string;
   /** The lane that ran: our own on etcd, and the API server's on a context. */
   readonly lane: Lane;
   /** The lane's work in a few words. */
@@ -49,7 +51,6 @@ export function figuresOf(run: Run): PinnedFigures {
   const total = isRunning(run) ? null : run.total;
   return {
     run: { ...run, rowChunks: [] },
-    query: queryText(run.query),
     lane,
     work: scanned === undefined ? keysLabel(plan, lane) : `${amountText(scanned)} scanned`,
     keys: likelyOf(lane, 'keys'),
@@ -65,6 +66,25 @@ export function figuresOf(run: Run): PinnedFigures {
 /** Whether this run is the pinned one. It no longer is once its next page is read. */
 export const isPinned = (run: Run, pinned: PinnedFigures | null): boolean =>
   canPin(run) && run.total === pinned?.run.total;
+
+/** The label of a run's row. It names the source unless that is the open one. */
+export function runLabel(run: Run, status: ConnectionStatus): string {
+  const { total, connection } = run;
+  const label = listText(
+    listOfRun(run),
+    total && !isServed(total) && total.streamed ? 'streamed' : '',
+  );
+  const isOpen = status.state === 'connected' && !isOfOtherSource(run, status);
+  return isOpen ? label : `${label} · ${connection}`;
+}
+
+/** Whether both runs did the same job: neither has stopped short of the rows that the other returned. */
+export function didSameJob(pinned: PinnedFigures, now: PinnedFigures): boolean {
+  const most = Math.max(pinned.returned, now.returned);
+  return [pinned, now].every(
+    ({ run, returned }) => run.phase === 'done' && (!run.total?.continue || returned === most),
+  );
+}
 
 /** When the figures on the screen were read, if that was before a reload or they are from the history. */
 export function oldFiguresText(run: Run | null, pinned: PinnedFigures | null, now: number): string {
@@ -190,10 +210,6 @@ export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
     sentences.push(
       `The API server's ${workedOut.scanned === undefined ? 'keys' : 'scans'} are worked out, not measured.`,
     );
-  }
-
-  if (before.phase === 'stopped' || after.phase === 'stopped') {
-    sentences.push('A run that was stopped shows only a part of its cost.');
   }
 
   return sentences;

@@ -308,6 +308,7 @@ const passing: ReadonlySet<string> = new Set<Failure['code']>([
   'notConnected',
 ]);
 
+/** Whether a list that was stopped or broke off can go on after its last whole page. */
 export function canResume(run: Run): boolean {
   const { resume, failure, phase, past, rowCount } = run;
   if (past || !resume || rowCount < resume.rows) return false;
@@ -369,10 +370,11 @@ export function withTokens(
 export function hasNextPage(run: Run, status: ConnectionStatus, watch: WatchState): boolean {
   // A watch's rows stay when it is turned off.
   const isWatched = isOn(watch) || watch.rows !== undefined;
-  if (isWatched || isElsewhere(run, status)) return false;
+  if (isWatched || run.past || isElsewhere(run, status)) return false;
 
-  const hasToken = (run.total?.continue ?? '') !== '';
-  return run.phase === 'done' && !run.past && hasToken;
+  // Stop may come in the first page, or just after the last.
+  if (run.phase === 'stopped') return run.complete?.continue !== '';
+  return canResume(run) || (run.phase === 'done' && Boolean(run.total?.continue));
 }
 
 export type RunningRun = Run & { readonly phase: 'running' | 'stopping' };

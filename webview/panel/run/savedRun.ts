@@ -6,9 +6,11 @@ import type { EtcdCost } from '#protocol/costs/etcdCost';
 import { ownReadsIn } from '#protocol/costs/listCost';
 import { HistoryEntry } from '#protocol/model';
 import { listOf, number, record, valueIfValid, type TypeOf } from '#protocol/messages/schema';
+import { PLAIN_VIEW, storedView } from '#protocol/queries/panelList';
 import { canPin } from './pinnedRun';
 import { pastRun, progressOf, wholeEtcdCost, type Run } from './run';
 import { pagesOf } from './runPages';
+import { NOT_KEPT } from './shownList';
 
 /** Maximum length of one run's JSON. VS Code writes the state at every edit. */
 export const MAX_SAVED_RUN_LENGTH = 200_000;
@@ -23,12 +25,6 @@ export const SavedRun = v.pipe(
   v.check((saved) => JSON.stringify(saved).length <= MAX_SAVED_RUN_LENGTH),
 );
 export type SavedRun = TypeOf<typeof SavedRun>;
-
-const NOT_KEPT = 'not kept';
-
-/** Whether a restored run began at a token. Its query cannot be used then. */
-export const lacksToken = ({ past, query }: Run): boolean =>
-  past && query.continueToken === NOT_KEPT;
 
 /** The texts of requests and totals that name no object. Keys, tokens and error messages do. */
 const KEPT_TEXTS: ReadonlySet<string> = new Set([
@@ -69,11 +65,12 @@ function savedCost({ plan, ...cost }: EtcdCost): EtcdCost {
 }
 
 /** What to keep of a run across a reload. Undefined if it has not ended, has failed or is too large. */
-export function savedRun(run: Run | null): SavedRun | undefined {
+export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefined {
   if (!canPin(run) || !run.total) return undefined;
 
   const { at, connection, source, query, follow, total, kind, skipped } = run;
   const etcdCost = wholeEtcdCost(run);
+  const view = storedView(shown);
   const entry: HistoryEntry = {
     at,
     connection,
@@ -86,6 +83,7 @@ export function savedRun(run: Run | null): SavedRun | undefined {
     bytes: progressOf(run).bytes + (ownReadsIn(total).samples?.bytes ?? 0),
     ...(etcdCost && { etcdCost: savedCost(etcdCost) }),
     ...(source && { source }),
+    ...(view && { view }),
     ...(run.sentBy !== undefined && { sentBy: run.sentBy }),
     ...(kind && { kind }),
     ...(skipped > 0 && { skipped }),

@@ -4,13 +4,7 @@ import type { ListQuery } from '#protocol/model';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { canPin } from '../../../../webview/panel/run/pinnedRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
-import {
-  canResume,
-  hasNextPage,
-  isElsewhere,
-  isRunning,
-  type Run,
-} from '../../../../webview/panel/run/run';
+import { hasNextPage, isRunning, type Run } from '../../../../webview/panel/run/run';
 import { WatchSwitch } from '../../../../webview/panel/views/watch/watch';
 import { NAMES, type ClusterName } from './clusters';
 import { pause, TICK_MS, type Editor } from './editor';
@@ -74,15 +68,15 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     isOffered: ({ run, counting }) => isRunning(run) || counting,
     act: ({ controller }) => controller.stop(),
   },
-  resume: {
+  'go on after Stop': {
     weight: 16,
-    isOffered: ({ run, status }) => run !== null && canResume(run) && !isElsewhere(run, status),
-    act: ({ controller }) => controller.resume(),
+    isOffered: (state) => state.run?.phase === 'stopped' && hasMore(state),
+    act: ({ controller }) => controller.nextPage(),
   },
   'next page': {
     weight: 5,
     isOffered: hasMore,
-    act: ({ controller }) => controller.nextPage(false),
+    act: ({ controller }) => controller.nextPage(),
   },
   'fetch all': {
     weight: 5,

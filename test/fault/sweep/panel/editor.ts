@@ -8,6 +8,9 @@ import { Bridge, type Workbench } from '#client/panel/bridge';
 import { StatusStore } from '#client/status/statusStore';
 import { after } from '#common/time/clock';
 import { PanelClient } from '#protocol/messages/panelRpc';
+import type { ListQuery, ListRow } from '#protocol/model';
+import { takeHandle } from '#protocol/messages/handle';
+import type { CompareParams } from '#protocol/reports/compare';
 import { defaultSettings } from '#protocol/settings';
 import { startClient } from '#test/processes/lspClient';
 import { followContextNamespace } from '../../../../webview/panel/query/contextNamespace';
@@ -36,6 +39,8 @@ export class Editor {
   /** The copied texts, by what the panel called them. */
   readonly copied = new Map<string, string | null>();
   readonly fileOutputs: FileOutput[] = [];
+  /** What each press of Compare ways to read asked for. */
+  readonly compared: CompareParams[] = [];
   private readonly memory = new FakeMemory();
   private saved: unknown;
   private host: {
@@ -65,6 +70,22 @@ export class Editor {
 
   get state(): PanelState {
     return this.controller.store.state;
+  }
+
+  /** All rows of a query, from the language server without the panel. */
+  async plainRows(query: ListQuery): Promise<ListRow[]> {
+    const { lsp } = this.host;
+    const listId = crypto.randomUUID();
+    const rows: ListRow[] = [];
+    const listening = lsp.listEvents.on((events) => {
+      for (const { listId: id, body } of events) {
+        if (id === listId && body.kind === 'rows') rows.push(...body.rows);
+      }
+    });
+    const handle = takeHandle(this.state.status);
+    await lsp.request('etcdList/list', { listId, query, follow: true, confirmed: true, handle });
+    listening.dispose();
+    return rows;
   }
 
   /** The connection stays, as when the panel moves to another window. */
@@ -133,6 +154,7 @@ export class Editor {
     status.changed.on((facts) => connections.noteStatus(facts.status));
     const workbench: Partial<Workbench> = {
       copy: (text, what) => Promise.resolve(void this.copied.set(what, text)),
+      compare: (params) => Promise.resolve(void this.compared.push(params)),
       confirm: () => nextTick().then(() => true),
     };
     const setup = { ...shared, status, connections, log: ignore, focus: ignore };

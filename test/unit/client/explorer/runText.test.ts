@@ -17,7 +17,7 @@ it.each([
   [{ limit: '7' }, 'limit 7'],
   [{ limit: '' }, 'no limit'],
   [{ readMode: 'stream' }, 'as stream'],
-  [{ resourceVersion: '42' }, 'at 42'],
+  [{ resourceVersion: '42' }, 'not older than 42'],
   [{ resourceVersionMatch: 'Exact' }, 'Exact'],
   [{ continueToken: 'abcdefghijkl' }, 'continued'],
   [{ serveFrom: 'watchCache' }, 'watch cache'],

@@ -41,7 +41,7 @@ describe('the offer of a namespace', () => {
     expect(chooseOffer(run)).toEqual({
       label: 'All 40 matches are now in shop.',
       query: { ...run.query, namespace: 'shop' },
-      follow: false,
+      extent: 1,
     });
   });
 
@@ -70,7 +70,7 @@ describe('the offer of a namespace', () => {
   it('comes before larger pages, and reads all pages again', () => {
     expect(chooseOffer(withTokens(onEtcd({ limit: '4' }), 9))).toMatchObject({
       query: { namespace: 'shop', limit: '4' },
-      follow: true,
+      extent: 'all',
     });
   });
 
@@ -93,7 +93,15 @@ it.each<[string, boolean, Run]>([
 ])("follows the tokens of Explain's way %s to get the same rows: %s", (name, follow, run) => {
   const state = { ...initialState(), status: data.connected(), run };
   const explain = { ...state.explain, query: run.query };
-  expect(cheaperRun(name, { ...state, explain })?.follow).toBe(follow);
+  expect(cheaperRun(name, { ...state, explain })?.extent).toBe(follow ? 'all' : 1);
+});
+
+it('offers no larger pages before a list was read to its end', () => {
+  const run = onEtcd({}, { continue: 'more' });
+  const state = { ...initialState(), status: data.connected(), run };
+  const explain = { ...state.explain, query: run.query };
+  expect(cheaperRun('largerPages', { ...state, explain })).toBeUndefined();
+  expect(cheaperRun('largerPages', { ...state, explain, run: null })).toBeUndefined();
 });
 
 describe('the offer of larger pages', () => {
@@ -103,7 +111,7 @@ describe('the offer of larger pages', () => {
     expect(chooseOffer(withTokens(run, 8))).toBeUndefined();
     expect(chooseOffer(withTokens(run, 9))).toMatchObject({
       query: { limit: '500' },
-      follow: true,
+      extent: 'all',
     });
   });
 
@@ -126,5 +134,8 @@ it.each([
 ])('tries the advice for %s on as many pages as that client reads', (_, client, follow) => {
   const start = initialState();
   const state = { ...start, status: data.connected(), explain: { ...start.explain, query } };
-  expect(cheaperRun('pages', state, client)).toMatchObject({ query: { limit: '500' }, follow });
+  expect(cheaperRun('pages', state, client)).toMatchObject({
+    query: { limit: '500' },
+    extent: follow ? 'all' : 1,
+  });
 });

@@ -9,6 +9,7 @@ import {
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
+import { listOfRun } from '../../../../webview/panel/run/shownList';
 import { initialState } from '../../../../webview/panel/state';
 import {
   allNamespacesActions,
@@ -79,7 +80,8 @@ describe('the first lists', () => {
 describe('the offer of all namespaces', () => {
   const shop = { namespace: 'shop' };
   const selected = { ...shop, labelSelector: 'app=web' };
-  const trail = [{ query: emptyQuery, follow: false, filter: '' }];
+  const list = listOfRun(freshRun('a', emptyQuery, false));
+  const trail = [{ list, arrival: { query: emptyQuery }, kept: undefined }];
   const offers = (state: PanelState, goTo = vi.fn()) =>
     allNamespacesActions(state, { run: vi.fn(), trail: { goTo } });
 

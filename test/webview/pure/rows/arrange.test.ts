@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ListRow } from '#protocol/model';
-import { arrange, type GridSort } from '../../../../webview/panel/rows/arrange';
+import type { GridSort, ListRow } from '#protocol/model';
+import { arrange } from '../../../../webview/panel/rows/arrange';
 import { RowModel } from '../../../../webview/panel/rows/rowModel';
 import * as data from '../../support/data';
 

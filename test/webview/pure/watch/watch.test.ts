@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import type { GridSort } from '#protocol/model';
 import type { WatchStep } from '#protocol/messages/watch';
 import { seeded } from '#test/seeded';
-import { arrange, type GridSort } from '../../../../webview/panel/rows/arrange';
+import { arrange } from '../../../../webview/panel/rows/arrange';
 import { RowModel } from '../../../../webview/panel/rows/rowModel';
 import { afterUpdate, noWatch, type WatchState } from '../../../../webview/panel/watch/watchState';
 import { row, rows } from '../../support/data';

@@ -1,6 +1,6 @@
 /** The button and the key that return to the list before a link. */
 import type { VNode } from 'preact';
-import { queryText } from '#protocol/wording/queryText';
+import { listText } from '#protocol/wording/queryText';
 import type { Controller } from '../../controller';
 import type { Grid } from '../rows/grid';
 import type { ViewProps } from '../view';
@@ -13,7 +13,7 @@ export function Back({ state, controller }: ViewProps): VNode | null {
     <button
       type="button"
       class="menu-button"
-      title={`Back to ${queryText(step.query)} (Alt+Left)`}
+      title={`Back to ${listText(step.list)} (Alt+Left)`}
       aria-keyshortcuts="Alt+ArrowLeft"
       onClick={() => controller.trail.back()}
     >

@@ -3,7 +3,8 @@ import { timeOfDay } from '#common/text/time';
 import { rowsCostText } from '#protocol/wording/costText';
 import type { HistoryEntry } from '#protocol/model';
 import type { Controller } from '../../controller';
-import { queryText } from '#protocol/wording/queryText';
+import { listOfEntry } from '#protocol/queries/panelList';
+import { listText } from '#protocol/wording/queryText';
 import type { MenuEntry } from '../controls/menuList';
 
 const most = 50;
@@ -31,7 +32,7 @@ export function historyEntries(controller: Controller): MenuEntry[] {
     .toSorted((a, b) => b.at - a.at)
     .slice(0, most)
     .map((entry) => ({
-      text: queryText(entry.query),
+      text: listText(listOfEntry(entry)),
       detail: outcome(entry, Date.now()),
       act: () => controller.showPast(entry),
     }));

@@ -26,8 +26,7 @@ export function firstListActions(state: PanelState, controller: ListStarter): re
   const isTyped = !run && ['', pods.resource].includes(query.resource);
   const listPods: Action = {
     text: 'List Pods',
-    act: () =>
-      isTyped ? void controller.run(false, { resource: 'pods' }) : controller.trail.goTo(pods),
+    act: () => (isTyped ? void controller.run({ resource: 'pods' }) : controller.trail.goTo(pods)),
   };
   const listEvents: Action = {
     text: 'List Warning Events',

@@ -7,8 +7,9 @@ import type { ExportFormat, PanelTab } from '#protocol/messages/panel';
 import type { QueryCommands } from '#protocol/model';
 import type { ShownTable } from '../../export/exporters';
 import { hasCommand } from '../../export/outputs';
-import { canResume, hasNextPage, isElsewhere, type Run } from '../../run/run';
+import { hasNextPage, isElsewhere, type Run } from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
+import type { PanelState } from '../../panelState';
 import { nameOf } from '../../state';
 import { mayLackRows, rowsText } from '../../run/totalsText';
 import { Button } from '../../toolkit';
@@ -36,6 +37,13 @@ const exports: readonly (readonly [ExportFormat, string, string])[] = [
 function originOf({ past, connection }: Run, connected: string): string {
   if (past) return '';
   return connection === connected ? ' · from an earlier connection' : ` · from ${connection}`;
+}
+
+/** Names the revision that was read, if the query asked for one: the answer may be newer. */
+function revisionRead({ run, watch }: PanelState): string {
+  const revision = run?.total?.resourceVersion;
+  const isOfOneRevision = !watch.rows && run?.snapshots.length === 0;
+  return run?.query.resourceVersion && revision && isOfOneRevision ? ` · revision ${revision}` : '';
 }
 
 /** The tabs that show a list. */
@@ -72,18 +80,11 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
     <section class="footer" aria-label="Row count and actions" hidden={!ofLists.has(tab)}>
       <span>
         <span class="rows-text" title={isUncounted ? asSentence(UNCOUNTED_REST) : undefined}>
-          {count + (elsewhere ? originOf(run, nameOf(status)) : '')}
+          {count + revisionRead(state) + (elsewhere ? originOf(run, nameOf(status)) : '')}
         </span>
         {freshnessText(state)}
       </span>
       <div class="footer-actions">
-        {/* A failure has Resume among its own actions. */}
-        <Button
-          hidden={elsewhere || run.phase !== 'stopped' || !canResume(run)}
-          onClick={() => controller.resume()}
-        >
-          Resume
-        </Button>
         <NextPage controller={controller} disabled={isLast} />
         <Button disabled={isLast} onClick={() => void controller.fetchAllPages()}>
           Fetch all pages

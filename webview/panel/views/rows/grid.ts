@@ -1,13 +1,14 @@
 /** The rows of a list in kubectl's columns, with sorting and filtering. */
 import { counted } from '#common/text/numbers';
-import type { ListRow } from '#protocol/model';
-import { arrange, type GridSort } from '../../rows/arrange';
+import type { GridSort, ListRow } from '#protocol/model';
+import type { RowView } from '#protocol/queries/panelList';
+import { arrange } from '../../rows/arrange';
 import type { GridColumn } from '#protocol/rows/columns';
 import { h, setAttribute } from '../controls/dom';
 import type { Controller } from '../../controller';
 import type { ShownTable } from '../../export/exporters';
 import { RowModel, type GridItem } from '../../rows/rowModel';
-import { hasEnded, type Run } from '../../run/run';
+import { hasEnded, isRunning, type Run } from '../../run/run';
 import { startRow } from '../../rows/startRow';
 import { copiedTable } from '../../export/tableText';
 import { GridColumns } from './gridColumns';
@@ -54,6 +55,8 @@ export class Grid {
   private watch = noWatch;
   /** The rows that Next page brought, until the first of them is shown. */
   private newRows: ReadonlySet<ListRow> | undefined;
+  /** The view of a new list, until its row is selected. */
+  private startView: RowView | undefined;
   private filterTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly controller: Controller) {
@@ -116,26 +119,49 @@ export class Grid {
     return { rows: this.model.shown(), columns: this.columns.exported() };
   }
 
-  update({ run, watch, tab, columnChoices }: PanelState): void {
+  update({ run, view, watch, tab, columnChoices }: PanelState): void {
     if (run && tab === 'rows') this.rows ??= this.createRows();
     this.columns.update(run, columnChoices);
-    if (run === this.run && watch === this.watch) return;
+    const isOtherView = this.takeView(view);
+    if (run === this.run && watch === this.watch && !isOtherView) return;
 
     this.watch = watch;
     this.look = { ...this.look, isWatching: isOn(watch) };
-    const isListed = run?.rowsBefore === 0 && hasEnded(run, this.run);
-    const isPaged = run?.cause === 'nextPage' && !run.follow && hasEnded(run, this.run);
+
+    // Next page and the like keep the query.
+    if (run?.query !== this.run?.query) this.startView = view;
+    const isOnePage = run?.follow === false && (run.cause === 'nextPage' || run.cause === 'resume');
+    const isPaged = isOnePage && !this.startView && hasEnded(run, this.run);
+    const hasJustEnded = run !== null && hasEnded(run, this.run);
     if (run !== this.run) this.takeRun(run);
+
+    // Rows are appended unsorted while the list runs, so sort them once it has ended.
+    if (isOtherView || (this.sort && hasJustEnded)) this.arrange(isOn(watch) && !isOtherView);
     if (isPaged && tab === 'rows') this.newRows = new Set(this.model.rows.slice(run.rowsBefore));
     this.takeWatchedRows();
     this.refresh();
+  }
 
-    // After a link or Back, select the row that was selected before, or the most telling one.
-    const step = isListed ? this.controller.trail.stepOf(run.query) : undefined;
-    if (step) {
-      this.keys.start(
-        step.selected ?? startRow([...this.model.shown()], run?.columns ?? null)?.key,
-      );
+  /** Takes the filter and the sort of another list. True if they differ from those shown. */
+  private takeView({ filter, sort }: RowView): boolean {
+    if (filter === this.filter && sort === this.sort) return false;
+
+    if (filter !== this.filter) this.typedFilter = filter;
+    this.filter = filter;
+    this.sort = sort;
+    this.head.show(sort);
+    return true;
+  }
+
+  /** Selects the row that was selected before or, after a link, the most telling one. */
+  private selectStartRow(): void {
+    const { run, startView } = this;
+    if (!run || !startView || isRunning(run) || this.isArranging) return;
+
+    this.startView = undefined;
+    if (startView.selected !== undefined) this.keys.start(startView.selected);
+    else if (this.controller.trail.stepOf(run.query)) {
+      this.keys.start(startRow([...this.model.shown()], run.columns)?.key);
     }
   }
 
@@ -158,14 +184,7 @@ export class Grid {
   private takeRun(run: Run | null): void {
     const previous = this.run;
     this.run = run;
-    if (!run) return;
-
-    // Next page and the like keep the query; a list of its own begins in its own order.
-    if (run.query !== previous?.query) this.unsort();
-    this.takeRows(run, previous);
-
-    // Rows are appended unsorted while the list runs, so sort them once it has ended.
-    if (this.sort && hasEnded(run, previous)) this.arrange(isOn(this.watch));
+    if (run) this.takeRows(run, previous);
   }
 
   /** Waits while the rows are being arranged: that order would not fit the new rows. */
@@ -255,6 +274,7 @@ export class Grid {
     if (filter === this.filter) return;
 
     this.filter = filter;
+    this.controller.arrange({ filter });
     this.arrange();
   }
 
@@ -273,15 +293,8 @@ export class Grid {
     if (same?.descending) this.sort = null;
     else this.sort = { column: id, descending: same !== null, ...(cell !== undefined && { cell }) };
     this.head.show(this.sort);
+    this.controller.arrange({ sort: this.sort });
     this.arrange();
-  }
-
-  private unsort(): void {
-    if (!this.sort) return;
-
-    this.sort = null;
-    this.head.show(null);
-    this.model.setOrder(null, 0, '', true);
   }
 
   /** Sorts and filters in slices between frames. A newer call cancels an older one. */
@@ -324,6 +337,7 @@ export class Grid {
     this.element.style.setProperty('--rows', String(this.model.length + 1));
     this.rows?.refresh();
     this.showFirstNewRow();
+    this.selectStartRow();
     this.onChange?.();
   }
 }

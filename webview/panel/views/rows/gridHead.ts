@@ -1,5 +1,5 @@
 /** The grid's head: one tab stop, arrows between its columns, Enter sorts. */
-import type { GridSort } from '../../rows/arrange';
+import type { GridSort } from '#protocol/model';
 import { columnClass, type GridColumn } from '#protocol/rows/columns';
 import { h, replaceChildren, setAttribute } from '../controls/dom';
 

@@ -13,7 +13,7 @@ export function NextPage({ controller, disabled }: NextPageProps): VNode {
     <Button
       title="Next page (Alt+PageDown)"
       disabled={disabled}
-      onClick={() => controller.nextPage(false)}
+      onClick={() => controller.nextPage()}
     >
       Next page
     </Button>

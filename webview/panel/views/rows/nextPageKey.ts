@@ -22,7 +22,7 @@ export function connectNextPage(
 
     // The grid would move to another row.
     event.stopPropagation();
-    if (hasNextPage(run, status, watch)) controller.nextPage(false);
+    if (hasNextPage(run, status, watch)) controller.nextPage();
   };
 
   document.addEventListener('keydown', onKey, { capture: true, signal });

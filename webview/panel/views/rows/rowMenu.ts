@@ -111,11 +111,20 @@ function commandsFor(row: ListRow, controller: Controller): readonly MenuEntry[]
 }
 
 function filtersFor({ labels }: ListRow, controller: Controller): readonly MenuEntry[] {
-  if (labels.length === 0 || isRunning(controller.store.state.run)) return [];
+  const { run } = controller.store.state;
+  if (!run || isRunning(run)) return [];
 
-  const items = labels.slice(0, MAX_LABELS).map(([key, value]) => ({
-    text: `Filter by ${cellText(`${key}=${value}`)}`,
-    act: () => controller.filterByLabel(`${key}=${value}`),
-  }));
-  return [null, ...items];
+  const items = labels
+    .map(([key, value]) => `${key}=${value}`)
+    .filter((term) => !hasTerm(run.query.labelSelector, term))
+    .slice(0, MAX_LABELS)
+    .map((term) => ({
+      text: `Filter by ${cellText(term)}`,
+      act: () => controller.filterByLabel(term),
+    }));
+  return items.length === 0 ? [] : [null, ...items];
 }
+
+/** Whether a label selector has the term `key=value`, in any spelling. */
+const hasTerm = (selector: string, term: string): boolean =>
+  selector.replaceAll(/\s/g, '').replaceAll('==', '=').split(',').includes(term);

@@ -55,7 +55,7 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
     const link = links[name];
     if (!link || !('query' in link)) return [];
 
-    return linkButton(linkTitles[name], queryText(link.query), () => {
+    return linkButton(linkTitles[name], queryText(trail.linked(link.query)), () => {
       grid.element.focus({ preventScroll: true });
       trail.followLink(name, links);
     });

@@ -7,7 +7,7 @@ import { settingIn } from '#protocol/names';
 import type { SourceChoice } from '#protocol/messages/panel';
 import type { Controller } from '../../controller';
 import { lacks, resetUnsupported } from '../../query/query';
-import { canResume, isElsewhere, type Run } from '../../run/run';
+import { isElsewhere, type Run } from '../../run/run';
 import { DEMO_CHOICE } from '../../query/sourceChoices';
 import { smallerQuery } from '../../texts';
 import { Button } from '../../toolkit';
@@ -35,7 +35,6 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
   const canSkip = !lacks(status, 'skipUnreadable');
   const reset = resetUnsupported(run.query, status);
   const isHere = !isElsewhere(run, status);
-  const here: readonly Action[] = isHere && canResume(run) ? [resumeAction(controller)] : [];
   const isGone = controller.store.state.server === 'gone';
   const less = smallerQuery(run.query);
   const actions: Readonly<Record<FailureCode, () => readonly Action[]>> = {
@@ -47,24 +46,24 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
       canSkip ? [again('Skip unreadable objects', { skipUnreadable: true })] : [again('Run again')],
     overBudget: () => [again(less.text, less.over)],
     streamUnsupported: () => [again('Read in pages', { readMode: 'pages' })],
-    notConnected: () => [...connectActions(controller), ...here],
+    notConnected: () => connectActions(controller),
     badRequest: () => [
       ...(Object.keys(reset).length > 0 ? [again('Run without unsupported options', reset)] : []),
       ...(failure.otherRoots ?? []).map((root) => rootAction(controller, root)),
     ],
     untrusted: () => [trustAction(controller)],
-    timeout: () => [...here, again('Run again'), log],
-    etcd: () => [...loginActions(controller, run, failure), ...here, again('Run again'), log],
+    timeout: () => [again('Run again'), log],
+    etcd: () => [...loginActions(controller, run, failure), again('Run again'), log],
     // Run again appears once the server has restarted.
-    internal: () => (isGone ? [log] : [...here, again('Run again'), log]),
-    cancelled: () => [...here, again('Run again')],
+    internal: () => (isGone ? [log] : [again('Run again'), log]),
+    cancelled: () => [again('Run again')],
   };
   const { contextNamespace: namespace } = failure;
   const offered =
     namespace !== undefined && isHere
       ? [again(`List in ${cellText(namespace)}`, { ...firstPage, namespace })]
       : [];
-  if (failure.mustConnectAgain) return [chooseAction(controller), ...here, again('Run again')];
+  if (failure.mustConnectAgain) return [chooseAction(controller), again('Run again')];
   return [...offered, ...actions[failure.code](), ...settingActions(controller, failure.sentence)];
 }
 
@@ -87,11 +86,6 @@ export function settingActions(controller: Controller, message: string): readonl
 export const logAction = (controller: Controller): Action => ({
   text: 'Show log',
   act: () => controller.send('showLog', null),
-});
-
-const resumeAction = (controller: Controller): Action => ({
-  text: 'Resume',
-  act: () => controller.resume(),
 });
 
 /** The button that switches to another storage root, for a connection whose own holds nothing. */

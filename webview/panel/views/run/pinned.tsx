@@ -4,24 +4,32 @@ import {
   apiRequestsText,
   canPin,
   cautions,
+  didSameJob,
   differenceTexts,
   figuresOf,
   figureTexts,
   isPinned,
   largestReplyText,
   otherRowsText,
+  runLabel,
 } from '../../run/pinnedRun';
 import { focusById, type ViewProps } from '../view';
 
-export function Pinned({ state: { pinned, run }, controller: { store } }: ViewProps): VNode | null {
+const UNEQUAL_WORK =
+  'The runs are not compared, because one was stopped or has more pages to read.';
+
+export function Pinned({ state, controller: { store } }: ViewProps): VNode | null {
+  const { pinned, run, status } = state;
   if (!pinned) return null;
 
   const now = run && !run.failure && !isPinned(run, pinned) ? figuresOf(run) : undefined;
   const ended = canPin(run) ? now : undefined;
+  const compared = ended && didSameJob(pinned, ended) ? ended : undefined;
   const changes = ended && [
     otherRowsText(pinned, ended),
-    apiRequestsText(pinned, ended),
-    largestReplyText(pinned, ended),
+    ...(compared
+      ? [apiRequestsText(pinned, ended), largestReplyText(pinned, ended)]
+      : [UNEQUAL_WORK]),
   ];
   const lead = changes?.filter(Boolean).join(' ');
   const unpin = (): void => {
@@ -47,7 +55,7 @@ export function Pinned({ state: { pinned, run }, controller: { store } }: ViewPr
       <table aria-label="Pinned run">
         {row(
           'Pinned',
-          pinned.query,
+          runLabel(pinned.run, status),
           figureTexts(pinned, ended),
           <button
             type="button"
@@ -59,8 +67,8 @@ export function Pinned({ state: { pinned, run }, controller: { store } }: ViewPr
             ×
           </button>,
         )}
-        {now && row('Now', now.query, figureTexts(now, pinned))}
-        {ended && row('Difference', '', differenceTexts(pinned, ended))}
+        {now && row('Now', runLabel(now.run, status), figureTexts(now, pinned))}
+        {compared && row('Difference', '', differenceTexts(pinned, compared))}
       </table>
       {ended && <p class="quiet">{cautions(pinned, ended).join(' ')}</p>}
       {run && isPinned(run, pinned) && (

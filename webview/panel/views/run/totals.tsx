@@ -2,7 +2,6 @@
 import type { VNode } from 'preact';
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
-import { queryText } from '#protocol/wording/queryText';
 import type { Controller } from '../../controller';
 import { oldFiguresText } from '../../run/pinnedRun';
 import { isElsewhere, isRunning, progressOf, type Run } from '../../run/run';
@@ -10,7 +9,6 @@ import { runDetails } from '../../run/runDetails';
 import { hidesRun } from '../../state';
 import { ProgressRing } from '../../toolkit';
 import { countingText } from '../../run/totalsText';
-import { Back } from '../query/back';
 import { Buttons, FailureView, settingActions } from './failure';
 import { Offer } from './offer';
 import { Pinned } from './pinned';
@@ -43,23 +41,6 @@ export function TotalsView(view: ViewProps): VNode {
         {run && notesOf(run, controller)}
       </div>
     </section>
-  );
-}
-
-/** Back, and the run's query. While the query bar shows the same query, only a screen reader gets it. */
-export function RunOf(view: ViewProps): VNode | null {
-  const { query, status, run } = view.state;
-  if (!run || hidesRun(view.state)) return null;
-
-  const asked = `${queryText(run.query)} · ${run.connection}`;
-  const isInBar = queryText(query) === queryText(run.query) && !isElsewhere(run, status);
-  return (
-    <>
-      <Back {...view} />
-      <p class={isInBar ? 'run-of heard' : 'run-of quiet'} title={asked}>
-        {asked}
-      </p>
-    </>
   );
 }
 

@@ -1,0 +1,65 @@
+/** A list as the user has it in the panel. Whatever returns to a list, saves it or compares it takes all of it. */
+import type { SourceId } from '../connections/sources';
+import type { HistoryEntry, ListQuery, ListTotal, StoredView } from '../model';
+
+/** How far a list is read: a number of pages, or to its end. */
+export type Extent = number | 'all';
+
+/** How a list's rows are shown. */
+export interface RowView extends StoredView {
+  /** The key of the selected row. It names an object, so it is never stored. */
+  readonly selected?: string | undefined;
+}
+
+export const PLAIN_VIEW: RowView = { filter: '', sort: null };
+
+export interface PanelList {
+  /** Null if unknown, as for an older entry of the history. */
+  readonly source: SourceId | null;
+  /** The name of the source. */
+  readonly connection: string;
+  readonly query: ListQuery;
+  readonly extent: Extent;
+  readonly view: RowView;
+  /** Some rows are newer than the revision that the query asks for. */
+  readonly hasNewerRows: boolean;
+}
+
+/** A list to read on the open source. Without a view, it keeps the panel's filter. */
+export type ListToRun = Pick<PanelList, 'query' | 'extent'> & Partial<Pick<PanelList, 'view'>>;
+
+/** What a run, or its entry in the history, says about its list. */
+interface ListFacts extends Pick<PanelList, 'source' | 'connection' | 'query' | 'view'> {
+  readonly follow: boolean;
+  readonly isContinued: boolean;
+  readonly end: 'done' | 'stopped' | 'unfinished';
+  readonly total: ListTotal | null;
+}
+
+export function toPanelList(facts: ListFacts): PanelList {
+  const { source, connection, query, view, total } = facts;
+  const read = total?.resourceVersion;
+  const hasNewerRows = Boolean(read) && Number(read) !== Number(query.resourceVersion);
+  return { source, connection, query, extent: extentOf(facts), view, hasNewerRows };
+}
+
+function extentOf({ query, follow, isContinued, end, total }: ListFacts): Extent {
+  // A list that failed or still runs has only what was asked of it.
+  if (end === 'unfinished' || !total) return follow ? 'all' : 1;
+  if (end === 'done' && total.continue === '') return follow || isContinued ? 'all' : 1;
+
+  const limit = Number(query.limit);
+  const pages = limit > 0 ? total.returned / limit : 1;
+  return Math.max(1, end === 'done' ? Math.ceil(pages) : Math.floor(pages));
+}
+
+export function listOfEntry(entry: HistoryEntry): PanelList {
+  const { source = null, view = PLAIN_VIEW, follow = false, isContinued = false, failure } = entry;
+  const failedEnd = failure?.code === 'cancelled' ? 'stopped' : 'unfinished';
+  const end = failure ? failedEnd : 'done';
+  return toPanelList({ ...entry, source, view, follow, isContinued, end });
+}
+
+/** The part of a view that may be stored. Undefined if the rows are neither filtered nor sorted. */
+export const storedView = ({ filter, sort }: RowView): StoredView | undefined =>
+  filter === '' && sort === null ? undefined : { filter, sort };
