@@ -1,6 +1,7 @@
 /** The cost model's prediction for a client, given the true counts and stored sizes. */
 import { exactly } from '../../server/common/text/estimatedFigure';
-import { estimateCost } from '../../server/explain/cost/estimateCost';
+import { casesOf, likelyOf } from '../../server/protocol/costs/costPlan';
+import { estimateWithLane } from '../../server/explain/cost/lane';
 import type { KnownObjects, RequestCost } from '../../server/explain/cost/model';
 import { explainRequestOf, type ExplainRequest } from '../../server/explain/ways/explainRequest';
 import { gatherFacts } from '../../server/explain/facts/gatherFacts';
@@ -55,12 +56,15 @@ function figuresOf(cost: RequestCost, { format }: Client): Figures {
 export function predict(release: string, measurement: Measurement): Measurement['figures'] {
   const client = clientOf(measurement);
   const facts = gatherFacts([{ origin: { kind: 'context' }, version: `v${release}` }]);
-  const cost = estimateCost(requestOf(client), facts, knownOf(measurement.census));
+  const cost = estimateWithLane(requestOf(client), facts, knownOf(measurement.census));
   if (cost.way === 'refused') return 'refused';
-  if (cost.otherwise === undefined) return figuresOf(cost, client);
-  const minor = Number(release.split('.')[1]);
-  // Since 1.38, the cache keeps the snapshot at the compacted revision (rule C8).
-  const hasSnapshot = measurement.compacted !== true || minor >= 38;
-  const isLikely = (cost.laterWay === 'watchCache') === hasSnapshot;
-  return figuresOf(isLikely ? cost : cost.otherwise.cost, client);
+
+  const figures = figuresOf(cost, client);
+  if (cost.lane.is !== 'eitherOr' || measurement.compacted !== true) return figures;
+
+  const withoutSnapshot = casesOf(cost.lane).at(-1);
+  const keys = likelyOf(withoutSnapshot, 'keys') ?? NaN;
+  const scanned = likelyOf(withoutSnapshot, 'scanned') ?? NaN;
+  const etcdBytes = Math.round(keys * (cost.bytesPerKey?.likely ?? NaN));
+  return { ...figures, keys, scanned, etcdBytes };
 }

@@ -179,7 +179,7 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
       [etcd, reader].map(async (client) => {
         const { estimate } = await client.request('etcdList/explainList', params);
         const { examined, returned } = estimate!.rows[0]!.cost;
-        return [examined.likely, returned.likely];
+        return [examined!.likely, returned.likely];
       }),
     );
     expect(served).toEqual(stored);

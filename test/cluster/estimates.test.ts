@@ -73,7 +73,7 @@ type Said = Awaited<ReturnType<typeof ask>>;
 const holds = (figure: Figure | undefined, real: number): boolean =>
   figure !== undefined && figure.low <= real && real <= figure.high;
 
-/** Names the counts that the server contradicts. If a snapshot decides, one of the two cases must hold. */
+/** Names the counts that the server contradicts. If a snapshot decides, a range spans both cases. */
 function wrongCounts({ answer, cost, rows, pages }: Said, real: Measured): string[] {
   const stated = (pattern: RegExp): number | undefined => {
     const digits = pattern.exec(answer)?.[1];
@@ -84,9 +84,7 @@ function wrongCounts({ answer, cost, rows, pages }: Said, real: Measured): strin
     'rows of get': rows === real.rows,
     'pages of get': real.keys === 0 || pages.length === 0 || pageKeys === real.keys,
     'rows of explain': holds(cost.sent.objects, real.rows),
-    'reads of explain': [cost, cost.otherwise?.cost].some(
-      (each) => holds(each?.etcd.keys, real.keys) && holds(each?.scanned, real.scanned),
-    ),
+    'reads of explain': holds(cost.etcd.keys, real.keys) && holds(cost.scanned, real.scanned),
     'keys in the headline': (stated(/reads ([\d,]+) key/) ?? real.keys) === real.keys,
     'scans in the headline': (stated(/scans ([\d,]+) (?!to)/) ?? real.scanned) === real.scanned,
   };

@@ -107,10 +107,7 @@ interface Explained {
 export async function askExplain(yard: Yard, source: SourceName): Promise<Answer> {
   const args = ['explain', yard.queryFile, '--measure', '-o', 'json'];
   const explained = JSON.parse((await command(args, yard, source)).stdout) as Explained[];
-  const figures = explained.map(({ cost }) => {
-    const costs = cost.otherwise ? [cost, cost.otherwise.cost] : [cost];
-    return either(costs.map(({ etcd, scanned }) => shownAmounts(etcd.keys, scanned)));
-  });
+  const figures = explained.map(({ cost }) => shownAmounts(cost.etcd.keys, cost.scanned));
   return { figures, text: explained.map(({ answer }) => answer).join('\n') };
 }
 

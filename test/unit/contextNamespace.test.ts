@@ -99,7 +99,7 @@ describe('the command line', () => {
   it('explains on the cluster that --kubeconfig of a kubectl command names', async () => {
     const words = ['explain', 'kubectl', 'get', 'pods', '--kubeconfig', kubeconfig];
     const { stdout } = await runCommand(words);
-    expect(stdout).toMatch(/^Kubernetes 1\.34\.3 .*LIST pods in shop/s);
+    expect(stdout).toMatch(/LIST pods in shop.*For Kubernetes 1\.34\.3 /s);
   });
 
   it('warns that explain ignores the --context of a file, and contacts no server', async () => {

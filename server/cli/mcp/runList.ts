@@ -116,9 +116,13 @@ function describeBytes(
   };
 }
 
+/** A figure's likely value, or its highest if that is in doubt. */
+const expected = (figure: Figure | undefined): number | undefined =>
+  figure?.doubt ? figure.high : figure?.likely;
+
 /** Guesses the size of a list of Secrets from the one that was read, so that not every such list is refused. */
 function guessSecretBytes({ cost, estimate }: ExplainAnswer): number | undefined {
-  const keys = cost?.etcd.keys?.likely;
+  const keys = expected(cost?.etcd.keys);
   const bytes = estimate?.stored.oneSecretBytes;
   return keys === undefined || bytes === undefined ? undefined : keys * bytes;
 }
@@ -138,9 +142,9 @@ async function refuseIfLarge(
   const { way, cost, answer } = explained;
 
   // A watch cache or an aggregated server answers without reading this etcd.
-  if (cost?.way === 'watchCache' || way === 'otherServer') return cost;
+  if (cost?.etcd.keys?.high === 0 || way === 'otherServer') return cost;
 
-  const bytes = cost?.etcd.bytes?.likely ?? guessSecretBytes(explained);
+  const bytes = expected(cost?.etcd.bytes) ?? guessSecretBytes(explained);
   if (bytes !== undefined && bytes <= MAX_LIST_BYTES) return cost;
 
   call.offer(command);

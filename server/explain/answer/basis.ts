@@ -31,13 +31,15 @@ export function findBasis(
   if (stored?.source.kind === 'given') return { known: stored, text };
 
   const known = { ...ofFacts.known, ...stored };
-  if (!asked?.labelSelector && !asked?.fieldSelector) return { known, text };
+  const cost = stored?.source.kind === 'served' ? stored.source.cost : undefined;
+  const ownReads = cost && `${counted(cost.requests, 'list')} of our own, ${bytesText(cost.bytes)}`;
+  if (!asked?.labelSelector && !asked?.fieldSelector) return { known, text, ownReads };
 
   const origin = facts.stored.get(requestedResourceOf(asked).name)?.origin;
   const isContext = stored?.source.kind === 'served' || origin?.kind === 'context';
 
   // A selector's matches may be far from the mean size, so only a sample of them gives their size.
-  return { known: isContext ? { matchSizes: 'unknown', ...known } : known, text };
+  return { known: isContext ? { matchSizes: 'unknown', ...known } : known, text, ownReads };
 }
 
 function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateBasis {
@@ -73,9 +75,8 @@ function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): stri
   if (source.kind === 'index') return `${count}, and labels that were read before`;
 
   if (source.kind === 'served') {
-    const own = `${counted(source.cost.requests, 'list')} of our own, ${bytesText(source.cost.bytes)}`;
-    if (source.sparedSecrets) return `${count} and ${SPARED_SECRETS} (${own})`;
-    return `${count} and ${source.objects === 0 ? 'metadata' : `a sample of ${thousands(source.objects)}`} (${own})`;
+    if (source.sparedSecrets) return `${count} and ${SPARED_SECRETS}`;
+    return `${count} and ${source.objects === 0 ? 'metadata' : `a sample of ${thousands(source.objects)}`}`;
   }
 
   const sample = `${count} and a sample of ${thousands(source.objects)}`;

@@ -1,5 +1,6 @@
 /** Estimates what a list costs, as it would be served and in the other ways. Reads nothing. */
 import { exactly } from '#common/text/estimatedFigure';
+import { servedByOf, spanOfLane } from '#protocol/costs/costPlan';
 import type { RowName } from '#protocol/costs/estimate';
 import { cacheLimit } from '#engine/store/cache/firstSource';
 import { thousands } from '#common/text/numbers';
@@ -15,6 +16,8 @@ import {
   type Reading,
 } from '#explain/cost/readings';
 import type { Estimate, EstimateRow, StoredKeys } from '#explain/cost/estimateModel';
+import { onlyKnown, sumOf, times } from '#explain/cost/figures';
+import type { CostWithLane } from '#explain/cost/model';
 import { doubling, naive } from '#explain/cost/estimatePages';
 import { assumptionsOf } from './assumptions';
 import { likelyPath, type Explanation, type ServingOutcome } from '#explain/ways/model';
@@ -37,6 +40,36 @@ export function estimateOf(
   const rows = rowsOf({ asked, explanation, stored: fitted, ...shape });
   if (rows.length === 0) return undefined;
   return { stored: fitted, assumptions: assumptionsOf(fitted, rows, asked.from), rows };
+}
+
+/** Puts a row for all pages first, if the query reads several. The other rows are of one page, unless they say so. */
+export function withWholeQuery(estimate: Estimate, cost: CostWithLane): Estimate {
+  const { lane, laterWay, requests: lists, sent, bytesPerKey, isPartial } = cost;
+  const [keys, requests] = [spanOfLane(lane, 'keys'), spanOfLane(lane, 'requests')];
+  const [first, ...others] = estimate.rows;
+  if (laterWay === undefined || lists?.high === 1 || first === undefined) return estimate;
+
+  const rows = [{ ...first, title: 'Its first page' }, ...others];
+  if (!keys || !requests || !sent.objects) return { ...estimate, rows };
+
+  const servedBy = servedByOf(lane);
+  const whole: EstimateRow = {
+    name: 'allPages',
+    title: 'This query',
+    way: first.way,
+    ...(servedBy === undefined && { servedBy: 'cache or etcd' }),
+    ...(servedBy === 'both' && { servedBy: 'cache, then etcd' }),
+    cost: {
+      // The lane leaves out the first page's request for etcd's revision.
+      requests: sumOf([requests, first.way === 'watchCache' ? first.cost.requests : exactly(0)]),
+      keys,
+      returned: sent.objects,
+      ...onlyKnown({ lists, bytes: times(keys, bytesPerKey) }),
+    },
+    pages: [],
+    isPartial,
+  };
+  return { ...estimate, rows: [whole, ...rows] };
 }
 
 interface ListShape {

@@ -7,7 +7,7 @@ import { alignTable } from '#common/text/table';
 import { wrapText } from '#common/text/wrapText';
 import { rateText } from '#common/text/figures';
 import { verdictText, type ComparedFigure } from '#protocol/costs/compareWithReceipt';
-import type { PageRead, PageSeries } from '#protocol/costs/estimate';
+import type { PageRead, PageSeries, RowName } from '#protocol/costs/estimate';
 import {
   costColumns,
   rowTitle,
@@ -74,7 +74,8 @@ function shareText({ likely, low, high }: Figure, keys: number): string {
 
 /** What etcd reads for the list: the answer to most questions about its cost. */
 export function costSummary({ rows }: Estimate): string {
-  const atEtcd = rows.find(({ name }) => name === 'atEtcd');
+  const named = (wanted: RowName) => rows.find(({ name }) => name === wanted);
+  const atEtcd = named('atEtcd') && (named('toEnd') ?? named('atEtcd'));
   if (atEtcd !== undefined) return `If it reaches etcd: ${costLine(atEtcd)}.`;
   return rows[0] === undefined ? '' : `Cost: ${costLine(rows[0])}.`;
 }
@@ -108,7 +109,7 @@ function rowCells(row: EstimateRow, columns: readonly CostColumn[]): string[][] 
       return (pick === 'likely' ? doubtText(figure) : undefined) ?? format(figure[pick]);
     }),
   ];
-  const likely = line(rowTitle(row), WAY_NAMES[way], 'likely');
+  const likely = line(rowTitle(row), row.servedBy ?? WAY_NAMES[way], 'likely');
   const differs = (pick: 'low' | 'high'): boolean =>
     columns.some((column) => isApart(cost[column.name], pick, toleranceOf(column)));
   return [

@@ -15,7 +15,7 @@ import {
   type Trail,
 } from '#explain/ways/model';
 import { snapshotBranch } from '#explain/cost/plan';
-import { dropsSnapshots } from '#explain/ways/delegate';
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import { LATER_PAGES } from './servingText';
 
 const WAYS: Readonly<Record<ServingWay, string>> = {
@@ -61,10 +61,13 @@ export function mostLikelyText({ server, trail, following }: Explanation): strin
   const { end } = likelyPath(trail);
   const first = `${isFork(trail.end) ? 'Most likely: ' : ''}${endText(end)}`;
 
-  // If a recent write decides, the likely way of the later pages is only a guess from the resource's name.
-  const isGuessed =
-    server && following && dropsSnapshots(server.version) && snapshotBranch(following);
-  if (isGuessed) return `${first} ${LATER_PAGES}.`;
+  // If a recent write decides, neither way of the later pages is the likely one.
+  const isOpen =
+    server &&
+    following &&
+    capabilitiesOf(server.version).dropsSnapshots &&
+    snapshotBranch(following);
+  if (isOpen) return `${first} ${LATER_PAGES}.`;
 
   const later = following && likelyPath(following).end;
   if (later === undefined || later.way === end.way) return first;

@@ -2,6 +2,7 @@
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { cheaperWays } from '#explain/cost/cheaperWays';
 import { estimateCost } from '#explain/cost/estimateCost';
+import { estimateWithLane } from '#explain/cost/lane';
 import { estimateHeap } from '#explain/cost/informerHeap';
 import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
@@ -62,7 +63,7 @@ export function explainInformer(
   );
 
   // A resumed watch sends no current objects, so these ways save only memory.
-  const cost = estimateCost(asked, facts, known);
+  const cost = estimateWithLane(asked, facts, known);
   const own = kind === 'watch' ? smaller.map((way) => ({ ...way, saves: 'memory', cost })) : ways;
   const cheaper = own.map((way) => {
     const filled = smaller.find(({ name }) => name === way.name);
@@ -71,7 +72,7 @@ export function explainInformer(
   if (asked.labelSelector === '') {
     const selected = { ...asked, labelSelector: 'key=value' };
     const unmatched = { ...known, matches: undefined };
-    const way = { ...SELECTOR, cost: estimateCost(selected, facts, unmatched) };
+    const way = { ...SELECTOR, cost: estimateWithLane(selected, facts, unmatched) };
     const at = cheaper.findIndex(({ name }) => name === 'protobuf');
     const filled = estimateCost({ ...selected, ...START }, facts, unmatched);
     cheaper.splice(at < 0 ? cheaper.length : at, 0, withHeap(way, filled));

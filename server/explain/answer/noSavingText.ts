@@ -39,6 +39,13 @@ export function noSavingText(
   return `Every list of ${objects} ${where} reads ${all}. ${advice}`;
 }
 
+/** Says so if every one of a list's cheaper `ways` returns other rows. */
+export function fewerRowsText(ways: readonly CheaperWay[]): string | undefined {
+  const dropsRows = ({ name, namespace }: CheaperWay): boolean =>
+    name === 'indexedField' || (name === 'oneNamespace' && namespace === undefined);
+  return ways.length > 0 && ways.every(dropsRows) ? 'No advice here keeps all rows.' : undefined;
+}
+
 /** Whether a client lists a whole range, and could watch it instead. */
 function isPlainWholeList(plan: CostedPlan, known: KnownObjects): boolean {
   const { asked, facts, kind } = plan;

@@ -21,7 +21,7 @@ export function planOfRequest(
   const got = {
     ...(objects && { rows: toAmount(objects) }),
     ...(requests && !isPartial && { pages: toAmount(requests) }),
-    ...(json && { bytes: json }),
+    ...(json && { bytes: toAmount(json) }),
     ...(kind === 'list' && limit > 0 && { limit }),
   };
   const { kind: one, resource = '' } = findResource(asked.resource)?.resource ?? {};

@@ -1,14 +1,14 @@
 /** Advises a watch for a list that etcd serves on every call. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { readsEarlierState } from '#common/text/laterPages';
-import type { CheaperWay, RequestCost } from '#explain/cost/model';
+import type { CheaperWay, CostWithLane } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
 
 /** Adds the watch to a list's cheaper `ways`, before those that only change the format. */
 export function withWatch(
   ways: readonly CheaperWay[],
   plan: CostedPlan,
-  cost: RequestCost,
+  cost: CostWithLane,
 ): readonly CheaperWay[] {
   if (!mayBeRepeated(plan) || plan.way === 'watchCache') return ways;
 

@@ -50,7 +50,7 @@ function streamed(stored: StoredKeys, { limit, toTheEnd }: ForecastRequest): Way
   if (toTheEnd) return streamReading(stored, 0);
 
   // The stream is closed when the list is full, so it reads the keys that any way examines.
-  const keys = pagesReading(stored, limit, doubling).cost.examined;
+  const keys = pagesReading(stored, limit, doubling).cost.examined ?? exactly(0);
   const bytes = times(keys, stored.bytesPerKey);
   return { cost: { requests: exactly(1), keys, ...(bytes && { bytes }) }, isPartial: false };
 }

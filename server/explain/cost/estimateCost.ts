@@ -6,31 +6,44 @@ import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { knownWork, resourceKeysOf, type KnownWork } from './knownWork';
 import type { CostFigures, KnownObjects, RequestCost, SentCost } from './model';
-import { hidesOptions, requestKind, planRequest, type CostedPlan } from './plan';
+import { hidesOptions, requestKind, planRequest, type CostedPlan, type Plans } from './plan';
 import { describeCosts, describeUnknownCosts } from './rules';
 import { estimateSeats, type SeatInputs } from './seats';
 import { sentSizes, sizesOf, type Sizes } from './sizes';
 
+/**
+ * Prices one case: the server has the version in `facts`, and its cache has every snapshot that it
+ * may have. To say who serves a list or what it reads, take the lane of `estimateWithLane`.
+ */
 export function estimateCost(
   asked: ExplainRequest,
   facts: ServerFacts,
   known: KnownObjects = {},
 ): RequestCost {
+  const plan = planKnownPages(asked, facts, known)?.likely;
+  return plan ? price(plan, known) : { kind: requestKind(asked), ...REFUSED };
+}
+
+/** The plans of a request, without later pages if it is known to have none. Undefined for a refused request. */
+export function planKnownPages(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  known: KnownObjects,
+): Plans | undefined {
   const plans = planRequest(asked, facts);
-  if (plans === undefined) return { kind: requestKind(asked), ...REFUSED };
+  if (plans?.likely.laterWay === undefined) return plans;
 
   const { likely, otherwise } = plans;
-
-  // Who would serve later pages does not matter if the first holds everything.
   const fitsLimit = known.keys !== undefined && known.keys <= likely.limit;
-  const isOnePage = fitsLimit || knownWork(likely, known).lists?.high === 1;
-  const isFirstOnly = isOnePage && likely.way === 'watchCache';
-  const cost = price(isFirstOnly ? { ...likely, laterWay: undefined } : likely, known);
-  if (otherwise === undefined) return cost;
+  if (!fitsLimit && knownWork(likely, known).lists?.high !== 1) return plans;
 
-  // The two plans differ only in later pages, and this list has none.
-  if (isOnePage && otherwise.plan.way === likely.way) return cost;
-  return { ...cost, otherwise: { when: otherwise.when, cost: price(otherwise.plan, known) } };
+  // In etcd, the one page reads its range to the end, as a walk does.
+  const firstOnly = (plan: CostedPlan): CostedPlan => ({
+    ...plan,
+    laterWay: plan.way === 'watchCache' ? undefined : plan.way,
+  });
+  const differs = otherwise !== undefined && otherwise.way !== likely.way;
+  return { likely: firstOnly(likely), ...(differs && { otherwise: firstOnly(otherwise) }) };
 }
 
 /** Whether a list is known to end with its first response, so that it has no later page. */
@@ -71,7 +84,7 @@ function price(plan: CostedPlan, known: KnownObjects): RequestCost {
     ...onlyKnown({ laterWay, requests, scanned: work.scanned, seats, isAlwaysOneSeat }),
     ...sumSeats(plan, inputs, seats, requests),
     etcd: etcdCost(plan, work, sizes),
-    ...onlyKnown({ largestReply: times(work.replyKeys, sizes.stored) }),
+    ...onlyKnown({ largestReply: times(work.replyKeys, sizes.stored), bytesPerKey: sizes.stored }),
     sent: sentCost(plan, work.returned, requests, sentSizes(plan.list.resource, known)),
     rules: describeCosts(plan, rule),
     isWorstCase: work.isWorstCase,
@@ -95,16 +108,8 @@ function sumSeats(
 }
 
 function etcdCost(plan: CostedPlan, work: KnownWork, { stored }: Sizes): Partial<EtcdEstimate> {
-  let requests = plus(work.etcdRequests, exactly(plan.asksRevision ? 1 : 0));
-  let { keys } = work;
-  if (plan.kind === 'deleteCollection') {
-    // The registry reads each object, and without a cached copy the store reads it again.
-    const reads = plan.hasCache ? 1 : 2;
-    const each = { likely: reads, low: reads, high: reads + 2 };
-    keys = plus(keys, times(work.returned, each));
-    requests = plus(requests, times(work.returned, plus(each, exactly(1))));
-  }
-
+  const { keys } = work;
+  const requests = plus(work.etcdRequests, exactly(plan.asksRevision ? 1 : 0));
   return onlyKnown({ requests, keys, bytes: times(keys, stored) });
 }
 

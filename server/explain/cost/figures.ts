@@ -37,3 +37,10 @@ export function onlyKnown<T extends object>(figures: T): Known<T> {
 export function spanOf([likely = 0, ...others]: readonly number[]): Figure {
   return { likely, low: Math.min(likely, ...others), high: Math.max(likely, ...others) };
 }
+
+/** Extends a figure's range to those of others. */
+export const widened = (figure: Figure, others: readonly Figure[]): Figure => ({
+  ...figure,
+  low: Math.min(figure.low, ...others.map(({ low }) => low)),
+  high: Math.max(figure.high, ...others.map(({ high }) => high)),
+});

@@ -4,6 +4,7 @@ import { withDoubt } from '#common/text/sampleText';
 import { hasSelector } from '#engine/store/items/predicate';
 import { shardShare } from '#explain/ways/shards';
 import type { Matches } from './estimateModel';
+import { plus, times } from './figures';
 import type { KnownObjects } from './model';
 import type { CostedPlan } from './plan';
 import { countWork, type Work } from './work';
@@ -23,11 +24,25 @@ export function resourceKeysOf({ list }: CostedPlan, known: KnownObjects): numbe
 }
 
 export function knownWork(plan: CostedPlan, known: KnownObjects): KnownWork {
-  const work = withDoubts(rangeWork(plan, known), known);
+  const work = withDeletes(plan, withDoubts(rangeWork(plan, known), known));
   if (plan.way !== 'watchCache' || !plan.scansResource || plan.kind === 'watch') return work;
 
   const all = resourceKeysOf(plan, known);
   return { ...work, scanned: all === undefined ? undefined : exactly(all) };
+}
+
+/** Adds what a deletecollection does for each match. */
+function withDeletes({ kind, hasCache }: CostedPlan, work: KnownWork): KnownWork {
+  if (kind !== 'deleteCollection') return work;
+
+  // The registry reads each object, and without a cached copy the store reads it again.
+  const reads = hasCache ? 1 : 2;
+  const each = { likely: reads, low: reads, high: reads + 2 };
+  return {
+    ...work,
+    keys: plus(work.keys, times(work.returned, each)),
+    etcdRequests: plus(work.etcdRequests, times(work.returned, plus(each, ONE))),
+  };
 }
 
 /** Marks the figures that a sample leaves open. */

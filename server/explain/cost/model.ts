@@ -3,6 +3,7 @@
  * request, and `cheaperWays` the similar ones that cost less. An unknown figure is absent, never 0.
  */
 import type { Figure } from '#common/text/estimatedFigure';
+import type { Lane } from '#protocol/costs/costPlan';
 import type { EtcdEstimate, ServingWay } from '#protocol/costs/estimate';
 import type { Matches, ResourceFacts } from './estimateModel';
 
@@ -84,12 +85,13 @@ export interface RequestCost extends CostFigures {
   readonly isWorstCase: boolean;
   /** The simulation stopped early, so the figures are minimums. */
   readonly isPartial: boolean;
-  /** Pages at an earlier revision come from the cache or from etcd: this is the less likely case. */
-  readonly otherwise?: {
-    /** A clause that follows "if". */
-    readonly when: string;
-    readonly cost: RequestCost;
-  };
+  /** The stored size of an object. */
+  readonly bytesPerKey?: Figure;
+}
+
+export interface CostWithLane extends RequestCost {
+  /** Who serves the request and what it reads, in every case. `way`, `etcd` and `scanned` are of one. */
+  readonly lane: Lane;
 }
 
 export interface CheaperWay {
@@ -114,7 +116,7 @@ export interface CheaperWay {
   readonly changes: string;
   /** Which figure of `cost.sent` applies. */
   readonly format: Format;
-  readonly cost: RequestCost;
+  readonly cost: CostWithLane;
   /** Set if the request may be an informer's, and this way makes it hold less. */
   readonly informer?: InformerHeap;
 }

@@ -11,7 +11,7 @@ import { readsEarlierState } from '#common/text/laterPages';
 import type { ServingWay } from '#protocol/costs/estimate';
 import { indexedFields } from '#engine/store/cache/fieldIndex';
 import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
-import { isAtLeast } from '#engine/store/cache/versions/version';
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import { requestProblems } from '#engine/store/options/requestOptions';
 import { exploreRequest } from '#explain/ways/decide';
 import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
@@ -51,7 +51,7 @@ export interface CostedPlan {
 export interface Plans {
   readonly likely: CostedPlan;
   /** The plan if the cache has no snapshot of the revision, or has one against our expectation. */
-  readonly otherwise?: { readonly when: string; readonly plan: CostedPlan };
+  readonly otherwise?: CostedPlan;
 }
 
 /** Upstream: `deleteCollectionPageSize` of the registry, `defaultWatcherMaxLimit` of the etcd store. */
@@ -73,6 +73,8 @@ export function requestKind(asked: ExplainRequest): RequestKind {
 /** Whether the input, such as a trace, does not show the limit or the selectors. */
 export const hidesOptions = ({ asked, list }: CostedPlan): boolean =>
   list.narrowed.recursive && (asked.unknown ?? []).some((option) => option !== 'resourceVersion');
+
+export const isList = (kind: RequestKind): boolean => kind === 'list' || kind === 'walk';
 
 export const isWatch = (kind: RequestKind): boolean => kind.startsWith('watch');
 
@@ -132,7 +134,7 @@ function planWatch(base: Base, way: ServingWay): CostedPlan {
 
   // With the gate on, a watch without a version gets sendInitialEvents by default.
   const needsRevision = hasCache ? facts.gates.WatchList : kind === 'watch';
-  const findsOne = !list.narrowed.recursive && isAtLeast(facts.version, '1.31');
+  const findsOne = !list.narrowed.recursive && capabilitiesOf(facts.version).narrowsScans;
   return {
     ...base,
     way,
@@ -160,7 +162,7 @@ function planList(base: Base, firstPage: Trail): Plans {
     limit,
     index,
     scansResource: index === undefined && scansAllNamespaces(base),
-    stopsScan: limit > 0 && isAtLeast(facts.version, '1.38'),
+    stopsScan: limit > 0 && capabilitiesOf(facts.version).stopsScans,
   };
   return withSnapshotDoubt(likely, firstPage, laterPages);
 }
@@ -178,7 +180,7 @@ function withSnapshotDoubt(likely: CostedPlan, firstPage: Trail, laterPages?: Tr
     way: firstPageBranch ? otherWay : likely.way,
     laterWay: laterPagesBranch ? otherWay : likely.laterWay,
   };
-  return { likely, otherwise: { when: branch.when, plan } };
+  return { likely, otherwise: plan };
 }
 
 /** The limit that the server applies; 0 for none. The watch cache ignores the limit of some lists. */
@@ -226,7 +228,7 @@ function indexedField({ list }: Base): string | undefined {
  */
 function scansAllNamespaces({ list, facts }: Base): boolean {
   const { narrowed, resource } = list;
-  if (!narrowed.recursive || isAtLeast(facts.version, '1.31')) return false;
+  if (!narrowed.recursive || capabilitiesOf(facts.version).narrowsScans) return false;
 
   const isBefore130 = facts.actualVersion !== undefined;
   return isBefore130 || resource.name !== 'pods';

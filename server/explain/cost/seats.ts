@@ -6,7 +6,7 @@ import { isKeyPrefix } from '#common/text/keyPrefix';
 import { readsEarlierState } from '#common/text/laterPages';
 import { exactly, type Figure } from '#common/text/estimatedFigure';
 import { pathSegmentNameErrors } from '#engine/kube/selectors/index';
-import { isAtLeast } from '#engine/store/cache/versions/version';
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import { spanOf } from './figures';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
@@ -48,7 +48,10 @@ export function estimateSeats(plan: CostedPlan, asked: ExplainRequest, inputs: S
   const request = { asked, fromCache, isSingle: selectsOneName(plan) };
 
   // Since 1.34 seats follow bytes, unless the gate SizeBasedListCostEstimate is off (rule A4).
-  if (isAtLeast(plan.facts.version, '1.34') && plan.facts.countsSeatsByObjects !== true) {
+  if (
+    capabilitiesOf(plan.facts.version).hasSeatsBySize &&
+    plan.facts.countsSeatsByObjects !== true
+  ) {
     return seatsBySize(request, inputs, plan.hasCache);
   }
 
@@ -62,7 +65,8 @@ function isPricedAsList({ kind, asked, facts, list }: CostedPlan): boolean {
   if (!facts.gates.WatchList) return false;
 
   // Since 1.35 a watch that implies its initial events also counts as a list (rule A1).
-  const isLegacy = isAtLeast(facts.version, '1.35') && /^0?$/.test(asked.resourceVersion);
+  const isLegacy =
+    capabilitiesOf(facts.version).pricesLegacyWatches && /^0?$/.test(asked.resourceVersion);
   return asked.sendInitialEvents === true || isLegacy;
 }
 
@@ -76,7 +80,7 @@ function isExpectedFromCache(asked: ExplainRequest, facts: ServerFacts): boolean
   const { version, gates, progress } = facts;
   if (readsEarlierState(asked, asked.from.kind !== 'beginning')) return false;
 
-  const isOld = !isAtLeast(version, '1.31');
+  const isOld = !capabilitiesOf(version).paginates;
 
   // The cache of 1.30 cannot paginate. It serves version 0 only because it ignores that limit.
   if (isOld && asked.limit > 0n && asked.resourceVersion !== '0') return false;

@@ -78,16 +78,17 @@ function casesOf(plan: CostedPlan, range: WalkedRange, startsAtToken: boolean): 
 
   // The keys were counted from the token on, so the list starts at the first of them.
   if (startsAtToken) {
-    return [
-      laterWay === undefined
-        ? readPage(plan, way, range, 0)
-        : walk(plan, laterWay, range, NO_WORK, 0),
-    ];
+    const first = readPage(plan, way, range, 0);
+    return [laterWay === undefined ? first : walk(plan, laterWay, range, first, first.next)];
   }
 
   // A token exists only if the first page was full.
   const second = readPage(plan, way, range, 0).next ?? Math.min(range.limit, range.keys);
-  if (laterWay !== undefined) return [walk(plan, laterWay, range, NO_WORK, second)];
+  if (laterWay !== undefined) {
+    // The token of a 410 asks for the latest revision, so its page may be served unlike the later ones.
+    const first = readPage(plan, way, range, second);
+    return [walk(plan, laterWay, range, first, first.next)];
+  }
 
   const last = Math.max(second, range.keys - 1);
 

@@ -7,36 +7,41 @@ import type { ServerFacts } from './serverFacts';
 
 export interface VersionCase {
   readonly versions: VersionRange;
-  /** The oldest and the newest server of the range. They scan differently since 1.38. */
+  /** The oldest and the newest server of the range. They may scan differently. */
   readonly oldest: ServerFacts;
   readonly newest: ServerFacts;
 }
 
-/** The watch cache serves consistent lists since 1.31, and their later pages since 1.34. */
-const RANGES: readonly { readonly from?: KubernetesVersion; readonly to?: KubernetesVersion }[] = [
-  { to: '1.30' },
-  { from: '1.31', to: '1.33' },
-  { from: '1.34' },
-];
-
 export const isVersionKnown = ({ origins }: ServerFacts): boolean =>
   origins.version.kind !== 'assumed';
 
-/** One case for a known version. Otherwise each range of versions that a Node does not rule out. */
-export function versionCases(facts: ServerFacts): VersionCase[] {
-  if (isVersionKnown(facts)) return [{ versions: {}, oldest: facts, newest: facts }];
+/**
+ * Groups the versions that a Node does not rule out into ranges, the oldest first. Neighbours share a
+ * range if `answerOf` is equal for them.
+ */
+export function versionCases(
+  facts: ServerFacts,
+  answerOf: (server: ServerFacts) => string,
+): VersionCase[] {
+  const { minVersion = KUBERNETES_VERSIONS[0] } = facts;
+  const groups: { answer: string; oldest: ServerFacts; newest: ServerFacts }[] = [];
+  for (const version of KUBERNETES_VERSIONS.filter((each) => isAtLeast(each, minVersion))) {
+    const server = withVersion(facts, version);
+    const answer = answerOf(server);
+    const last = groups.at(-1);
+    if (last?.answer === answer) last.newest = server;
+    else groups.push({ answer, oldest: server, newest: server });
+  }
 
-  const [first] = KUBERNETES_VERSIONS;
-  const { minVersion = first } = facts;
-  return RANGES.filter(({ to = NEWEST_VERSION }) => isAtLeast(to, minVersion)).map((range) => {
-    const { from = first, to = NEWEST_VERSION } = range;
-    const isCut = !isAtLeast(from, minVersion);
-    return {
-      versions: isCut ? { ...range, from: minVersion } : range,
-      oldest: withVersion(facts, isCut ? minVersion : from),
-      newest: withVersion(facts, to),
-    };
-  });
+  // The oldest and the newest version that we know also stand for those beyond them.
+  return groups.map(({ oldest, newest }) => ({
+    versions: {
+      ...(oldest.version !== KUBERNETES_VERSIONS[0] && { from: oldest.version }),
+      ...(newest.version !== NEWEST_VERSION && { to: newest.version }),
+    },
+    oldest,
+    newest,
+  }));
 }
 
 /** Keeps the gates that an input has set, and takes the others from the version. */

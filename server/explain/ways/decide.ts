@@ -2,7 +2,7 @@
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import type { VersionFacts } from '#engine/store/cache/versions/rules';
 import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
-import { isAtLeast } from '#engine/store/cache/versions/version';
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import { StoreError } from '#engine/store/errors';
 import type { ExplainRequest } from './explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
@@ -50,7 +50,7 @@ export function decide(
 
   narrowStep(request, facts, context);
   const position = positionOf(request);
-  const validatesFirst = isAtLeast(facts.version, '1.33');
+  const { validatesFirst } = capabilitiesOf(facts.version);
   if (position instanceof StoreError && validatesFirst) {
     return refusedBy(position, facts, context);
   }
@@ -72,7 +72,9 @@ function refusedByHandler(
   const { options, decode, narrow } = sourcesOf(version);
   if (at === 'shard') {
     context.step({ rule: 'F3', source: narrow, text: 'The API server cannot parse the shard.' });
-    return refusedWith(isAtLeast(version, '1.38') ? refusal : { ...refusal, status: 500 });
+    return refusedWith(
+      capabilitiesOf(version).refusesBadShards ? refusal : { ...refusal, status: 500 },
+    );
   }
 
   const source = at === 'options' ? options : decode;

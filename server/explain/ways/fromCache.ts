@@ -2,7 +2,8 @@
 import { NOT_READY } from '#engine/store/cache/firstSource';
 import { gatesInVersion } from '#engine/store/cache/versions/gates';
 import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
-import { isAtLeast, isEarlyPatch } from '#engine/store/cache/versions/version';
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
+import { isEarlyPatch } from '#engine/store/cache/versions/version';
 import type { Delegation } from '#engine/store/cache/delegation';
 import { hasSelector } from '#engine/store/items/predicate';
 import { counted } from '#common/text/numbers';
@@ -147,7 +148,7 @@ function refusedWhileNotReady(
   const why = hasSelector(request.predicate) ? selectorWords(request) : 'no limit';
   const text = `With ${why}, the list is not passed on to etcd: only lists with a limit and no selector are.`;
   context.step({ rule: 'C5', source: sourcesOf(version).notReady, text });
-  const retry = isAtLeast(version, '1.33')
+  const retry = capabilitiesOf(version).backsOff
     ? 'Retry-After grows from 1 to 30 seconds while the cache is not ready.'
     : 'Retry-After is 1 second.';
   return refusedWith({ status: 429, message: NOT_READY }, retry);

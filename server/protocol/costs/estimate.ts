@@ -37,8 +37,8 @@ export interface EtcdEstimate {
 }
 
 export interface EstimatedCost extends EtcdEstimate {
-  /** Keys examined before the list is full. */
-  readonly examined: Figure;
+  /** Keys examined before the list is full. Absent for `allPages`. */
+  readonly examined?: Figure;
   readonly returned: Figure;
   readonly largestReply?: Figure;
   /** Held at once by the API server: the largest reply and all objects selected, as stored but not compressed. */
@@ -50,6 +50,7 @@ export interface EstimatedCost extends EtcdEstimate {
 }
 
 export type RowName =
+  | 'allPages'
   | 'asked'
   | 'atEtcd'
   | 'otherGate'
@@ -66,6 +67,8 @@ export interface CostRow {
   readonly name: RowName;
   readonly title: string;
   readonly way: ServingWay;
+  /** In words, if `way` serves only the first page, or only in one case. */
+  readonly servedBy?: string;
   readonly cost: EstimatedCost;
   /** The simulation stopped early, so the figures are minimums. */
   readonly isPartial: boolean;

@@ -124,7 +124,7 @@ function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]):
     return [joined([ofEtcd, has('SCANNED') ? 'SCANNED: watch cache' : '']), FIGURE_MARKS];
   }
 
-  const versions = queries.flatMap(({ plan }) => versionRangesOf(plan?.yours?.lane)).at(-1);
+  const versions = versionRangesOf(queries.map(({ plan }) => plan?.yours?.lane)).at(-1);
   const server = `Your API server${versions?.from ? ` ${versionsText(versions)}` : ''}`;
   const hasRun = queries.some(ownLane);
   const work = [];

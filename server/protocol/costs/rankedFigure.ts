@@ -1,6 +1,13 @@
 /** One figure of a lane, as a table of queries shows and ranks it. */
 import { alternatives, isWide } from '../wording/planFigures';
-import { casesOf, isKnown, toFigure, type Lane, type VersionRange } from './costPlan';
+import {
+  casesOf,
+  isKnown,
+  toFigure,
+  type Lane,
+  type LaneCase,
+  type VersionRange,
+} from './costPlan';
 
 export type FigureName = 'keys' | 'scanned' | 'requests';
 
@@ -29,20 +36,35 @@ export function rankedFigure(lane: Lane | undefined, name: FigureName): RankedFi
   };
 }
 
-/** The ranges of versions that serve a lane differently, the oldest first. None if its version decides nothing. */
-export function versionRangesOf(lane: Lane | undefined): VersionRange[] {
-  const cases = lane?.is === 'eitherOr' && lane.on === 'version' ? lane.cases : [];
+const versionCasesOf = (lane: Lane | undefined): readonly LaneCase[] =>
+  lane?.is === 'eitherOr' && lane.on === 'version' ? lane.cases : [];
 
-  // A range with two cases is named once.
-  return cases.flatMap(({ versions, hasSnapshot }) =>
-    versions && hasSnapshot !== false ? versions : [],
-  );
+const minorOf = (version: string | undefined, ifOpen: number): number =>
+  version === undefined ? ifOpen : Number(version.slice('1.'.length));
+
+/** The ranges of versions within which each lane is served alike, the oldest first. None if the version decides nothing. */
+export function versionRangesOf(lanes: readonly (Lane | undefined)[]): VersionRange[] {
+  const ranges = lanes.flatMap(versionCasesOf).map(({ versions }) => versions ?? {});
+  const sorted = (end: keyof VersionRange, ifOpen: number): (string | undefined)[] => {
+    const ends = [...new Set(ranges.map((range) => range[end]))].map((version) => ({ version }));
+    ends.sort((a, b) => minorOf(a.version, ifOpen) - minorOf(b.version, ifOpen));
+    return ends.map(({ version }) => version);
+  };
+
+  const tos = sorted('to', Infinity);
+  return sorted('from', 0).map((from, index) => {
+    const to = tos[index];
+    return { ...(from && { from }), ...(to && { to }) };
+  });
 }
 
 /** What a lane is on one range of versions. Default: the newest. */
 export function laneOn(lane: Lane | undefined, versions?: VersionRange): Lane | undefined {
-  if (lane?.is !== 'eitherOr' || lane.on !== 'version') return lane;
+  const all = versionCasesOf(lane);
+  if (all.length === 0) return lane;
 
-  const cases = lane.cases.filter((each) => each.versions?.to === versions?.to);
+  const endOf = (range: VersionRange | undefined): number => minorOf(range?.to, Infinity);
+  const covering = all.find((each) => endOf(each.versions) >= endOf(versions));
+  const cases = all.filter((each) => each.versions?.to === covering?.versions?.to);
   return cases.length > 1 ? { is: 'eitherOr', on: 'keptRevision', cases } : cases[0]?.lane;
 }

@@ -3,7 +3,7 @@ import { joined } from '#common/text/sentences';
 import { textWidth } from '#common/text/width';
 import type { CostPlan, YourServer } from '../costs/costPlan';
 import { gotDetails, laneLabels, type LaneLabels } from './planLabels';
-import { planLead, planNote, planSentences } from './planSentences';
+import { planLead, planSentences, unsaidNote } from './planSentences';
 
 const STROKES = { none: '─', known: '━', eitherOr: '╌', unknown: '┈' };
 
@@ -79,9 +79,7 @@ function centered(text: string, width: number, fill: string): string {
 
 /** What stands for the drawing: one sentence for each lane, and what they leave unsaid. */
 export function planTexts(plan: CostPlan): string[] {
-  const note = planNote(plan);
-  const unsaid = note?.unsaid ?? note?.text ?? '';
-  return [planLead(plan), ...planSentences(plan), unsaid].filter((text) => text !== '');
+  return [planLead(plan), ...planSentences(plan), unsaidNote(plan)].filter((text) => text !== '');
 }
 
 /** What the user's API server does, as one paragraph. */

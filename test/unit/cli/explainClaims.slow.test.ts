@@ -98,7 +98,7 @@ it.each([
   'heron "GET /api/v1/pods HTTP/1.1" 200 9\nheron "GET /favicon.ico HTTP/1.1" 404 9',
   'heron "GET /api/v1/pods HTTP/1.1" 200 9\nheron "GET /api/v1/secrets HTTP/1.1" 403 9',
 ])("does not give a list another request's status in %j", async (text) => {
-  expect((await explain(text)).answer).toMatch(/^Kubernetes .* answers this list/);
+  expect((await explain(text)).answer).toMatch(/^Your API server .* would read/);
 });
 
 it.each([

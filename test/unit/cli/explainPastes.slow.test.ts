@@ -109,8 +109,10 @@ describe('a paste with figures', () => {
 
   it('takes the version from the text, unless a flag gives it', async () => {
     const text = `${http('2s')}\nServer Version: v1.30.4`;
-    expect(await explain(text)).toContain('1.30.4 (from the text) serves this list from etcd');
-    expect(await explain(text, '--kubernetes-version=1.34')).toContain('from its watch cache');
+    expect(await explain(text)).toMatch(
+      /would read all Secrets from etcd.*1\.30\.4 \(from the text\)/,
+    );
+    expect(await explain(text, '--kubernetes-version=1.34')).toContain('scan its watch cache');
   });
 });
 

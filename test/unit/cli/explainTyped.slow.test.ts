@@ -168,7 +168,9 @@ describe('an unknown word', () => {
     ['list nodes'],
     ['/kettles/'],
   ])('is a resource in %s %s', async (...words) => {
-    expect((await explain(...words)).stdout).toMatch(/^(?:Kubernetes 1\.|etcd answers)/);
+    expect((await explain(...words)).stdout).toMatch(
+      /^(?:Your API server|Kubernetes 1\.|etcd answers)/,
+    );
   });
 
   it('is a custom resource in JSON', async () => {
@@ -372,7 +374,7 @@ describe('a term of the glossary', () => {
 
   it('may still be a custom resource', async () => {
     expect((await explain('revisions')).stdout).toContain('the request is LIST revisions');
-    expect((await explain('revisions', '-n', 'shop')).stdout).toMatch(/^Kubernetes 1\./);
+    expect((await explain('revisions', '-n', 'shop')).stdout).toMatch(/^Your API server/);
   });
 
   it('is in the glossary', () => {

@@ -56,7 +56,7 @@ describe('the counts', () => {
   it("come from the server's counters, and the bytes from the reply", () => {
     const { answer, costs, figures, cheaper } = afterRun(NGINX, { counts: cache });
     expect(answer).toBe(
-      'Kubernetes 1.34.3 (from context prod) answers this list from its watch cache by default: it scans 20,000 Pods and sends 100.',
+      'Your API server (Kubernetes 1.34, default settings) would read no keys from etcd, and scan 20,000 Pods in its watch cache. It sends 100 Pods (350.0 kB as JSON).',
     );
     expect(costs[2]?.text).toContain('350.0 kB as JSON (measured)');
     expect(costs[3]?.text).toMatch(/^takes ~?3 seats/);
@@ -66,19 +66,21 @@ describe('the counts', () => {
 
   it('come from the worked-out pages without counters', () => {
     const workedOut = { etcd: { keys: 20_000, evaluated: 9901, pages: [] }, ownRequests: [] };
-    expect(afterRun(NGINX, { workedOut }).answer).toContain('it scans 20,000 Pods and sends 100.');
-    expect(afterRun(NGINX, { workedOut }, 'v1.30.2').answer).toMatch(/reads ~?12,700 keys/);
+    expect(afterRun(NGINX, { workedOut }).answer).toContain(
+      'scan 20,000 Pods in its watch cache. It sends 100 Pods',
+    );
+    expect(afterRun(NGINX, { workedOut }, 'v1.30.2').answer).toMatch(/read ~?12,700 keys/);
   });
 
   it('do not come from a run whose rows a proxy may have removed', () => {
     const workedOut = { why: 'shortPage' as const, ownRequests: [] };
     const { answer } = afterRun('list pods --limit=100', { remainingItemCount: 2900, workedOut });
-    expect(answer).toContain('it scans all pods');
+    expect(answer).toContain('and scan its watch cache');
   });
 
   it('come from remainingItemCount without counters', () => {
     const { answer } = afterRun('list pods --limit=100', { remainingItemCount: 2900 });
-    expect(answer).toContain('it scans 3,000 Pods and sends 100.');
+    expect(answer).toContain('scan 3,000 Pods in its watch cache. It sends 100 Pods');
   });
 
   it.each([
@@ -121,7 +123,7 @@ describe('counts that the run contradicts', () => {
 
   it('do not include a larger one', () => {
     const { answer, basis } = afterRun(WEB, run, undefined, { counts: { pods: 400 } });
-    expect(answer).toContain('it scans 400 Pods');
+    expect(answer).toContain('scan 400 Pods');
     expect(basis).toContain('400 objects in context prod');
   });
 });

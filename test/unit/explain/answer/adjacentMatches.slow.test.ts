@@ -58,7 +58,7 @@ it.each([
     const range = read(stored, layout.limit, doubling).cost;
     const real = read({ ...stored, matches: { kind: 'known', at } }, layout.limit, doubling).cost;
     const isCovered = (['requests', 'keys', 'examined', 'returned'] as const).every(
-      (name) => range[name].low <= real[name].likely && real[name].likely <= range[name].high,
+      (name) => range[name]!.low <= real[name]!.likely && real[name]!.likely <= range[name]!.high,
     );
     if (isCovered) covered++;
   }

@@ -45,7 +45,6 @@ describe('if nothing saves keys', () => {
 
   it.each<[string, string, Partial<ExplainRequest>, KnownObjects]>([
     ['a namespace saves keys', 'events?labelSelector=a', {}, RARE],
-    ['a cached list has a cheaper way', 'pods?limit=500', KUBECTL, RARE],
     ['the client reads one page of many', 'namespaces/a/events?limit=500', {}, RARE],
     ['kubectl watches already', WARNINGS, { ...KUBECTL, followedBy: 'watch' }, RARE],
     ['the request is a watch', `${WARNINGS}&watch=1`, {}, RARE],
@@ -57,6 +56,12 @@ describe('if nothing saves keys', () => {
     ['the list is small', WARNINGS, {}, { ...RARE, keys: 20 }],
   ])('is not said if %s', (_, uri, more, known) => {
     expect(summaryOf(uri, more, known).noSaving).toBeUndefined();
+  });
+
+  it('is only that no advice keeps the rows, if a cached list could ask for fewer', () => {
+    expect(summaryOf('pods?limit=500', KUBECTL, RARE).noSaving).toBe(
+      'No advice here keeps all rows.',
+    );
   });
 
   it.each<[string, string, string, KnownObjects]>([

@@ -65,7 +65,7 @@ it.each([
     const taken = simulatePages({ keys: KEYS, placement: at(places), limit }, doubling);
     const within = (figure: { low: number; high: number }, value: number): boolean =>
       figure.low <= value && value <= figure.high;
-    if (within(cost.requests, taken.requests) && within(cost.examined, taken.examined)) covered++;
+    if (within(cost.requests, taken.requests) && within(cost.examined!, taken.examined)) covered++;
   }
   expect(covered / RUNS).toBeGreaterThan(0.93);
 });

@@ -4,7 +4,7 @@ import { explain } from '#explain/answer/explain';
 import { summarize } from '#explain/answer/summary';
 import { asked, server } from '../cost/support';
 
-const FAILS = 'This request fails: one reply of etcd is about 4.3 GB, and gRPC allows 2 GiB. Kube';
+const FAILS = 'This request fails: one reply of etcd is about 4.3 GB, and gRPC allows 2 GiB. Your';
 
 it.each([
   ['1.30', 'secrets', 750_000, 5700, FAILS],
@@ -17,10 +17,10 @@ it.each([
     'This request may fail: one reply of etcd is up to 3',
   ],
   ['1.30', 'secrets', 2 ** 20, 2048, 'This request fails'],
-  ['1.30', 'secrets', 2 ** 20 - 1, 2048, 'Kubernetes'],
-  ['1.30', 'secrets?limit=500', 750_000, 5700, 'Kubernetes'],
-  ['1.30', 'secrets?resourceVersion=0', 750_000, 5700, 'Kubernetes'],
-  ['1.34', 'secrets', 750_000, 5700, 'Kubernetes'],
+  ['1.30', 'secrets', 2 ** 20 - 1, 2048, 'Your API server'],
+  ['1.30', 'secrets?limit=500', 750_000, 5700, 'Your API server'],
+  ['1.30', 'secrets?resourceVersion=0', 750_000, 5700, 'Your API server'],
+  ['1.34', 'secrets', 750_000, 5700, 'Your API server'],
 ])(
   'on %s, the answer for %s with %i keys of %i bytes starts with "%s"',
   (version, uri, keys, size, start) => {

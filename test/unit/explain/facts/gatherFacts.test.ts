@@ -167,7 +167,8 @@ describe("the server's counters", () => {
       `apiserver_storage_list_fetched_objects_total${labels} ${lists * 100}`,
       ...more,
     );
-    return explained('list pods', gatherFacts([scraped])).notes;
+    const { steps } = likelyPath(explained('list pods', gatherFacts([scraped])).trail);
+    return steps.map(({ text }) => text).filter((text) => text.includes('counters'));
   };
 
   it('contradict a list from the cache if only etcd served lists', () => {
@@ -178,7 +179,7 @@ describe("the server's counters", () => {
     expect(notesOf(1)).toEqual([]);
   });
 
-  it('raise no note if the cache served such lists too', () => {
+  it('contradict nothing if the cache served such lists too', () => {
     const labels = '{fallback="false",group="",resource="pods",success="true"}';
     expect(notesOf(8, `apiserver_watch_cache_consistent_read_total${labels} 3`)).toEqual([]);
   });

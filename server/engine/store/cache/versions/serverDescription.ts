@@ -2,6 +2,8 @@
 import type { GroupResource } from '#common/cluster/groupResource';
 import type { Scrape } from '#engine/scrape/model';
 import type { StoredObjects } from '#engine/scrape/storedCounts';
+import { capabilitiesOf } from './capabilities';
+import { KUBERNETES_VERSIONS, type KubernetesVersion } from './version';
 
 /** An answer and how we know it; without an answer, why it is unknown. */
 export interface Fact {
@@ -44,7 +46,11 @@ export interface ServerDescription {
   readonly scrape?: Scrape | undefined;
 }
 
-/** Whether a resource has a watch cache by default, as all but Events do. Upstream: `DefaultWatchCacheSizes`. */
-export function isCachedByDefault({ group, resource }: GroupResource): boolean {
-  return !(resource === 'events' && (group === '' || group === 'events.k8s.io'));
+/** Whether a resource has a watch cache by default, as all but Events do. Without a version, the oldest decides. */
+export function isCachedByDefault(
+  { group, resource }: GroupResource,
+  version: KubernetesVersion = KUBERNETES_VERSIONS[0],
+): boolean {
+  const name = group === '' ? resource : `${resource}.${group}`;
+  return !capabilitiesOf(version).uncachedResources.includes(name);
 }

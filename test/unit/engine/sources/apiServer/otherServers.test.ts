@@ -22,8 +22,8 @@ const options = { signal: new AbortController().signal, notice: vi.fn() };
 const WATCHED = ['get', 'list', 'watch'];
 const ELSEWHERE = /^The API server does not read nests\.\S+ from etcd: [^.]+ another server\.$/;
 const IF_CUSTOM =
-  /watch cache by default.* That holds for a custom resource, not for an aggregated API\.$/;
-const STORED = /watch cache by default(?!.*aggregated)/;
+  /default settings.*watch cache.* That holds for a custom resource, not for an aggregated API\.$/;
+const STORED = /default settings.*watch cache(?!.*aggregated)/;
 
 interface Api {
   /** The resources with a `storageVersionHash`. Without this, `/api/v1` cannot be read. */
@@ -96,7 +96,8 @@ async function listed(api: Api, needsColumns = false) {
   const note = planNote({ ran: 'yours', state: 'done', got: {}, ...lanes })?.text;
   const { why, message } = workedOut;
   const isCached = servedByOf(lanes.yours?.lane) === 'cache';
-  const summary = `${isCached ? 'From its watch cache by default.' : ''} ${note ?? ''}`.trim();
+  const summary =
+    `${isCached ? 'With default settings, from its watch cache.' : ''} ${note ?? ''}`.trim();
   return { why, summary, message };
 }
 
