@@ -5,7 +5,7 @@ import { FailureError } from '#protocol/messages/errors';
 import { commands, views } from '#protocol/names';
 import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { confirmed } from '../common/notices';
+import { askChoice, confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
 import { scopeOfRow } from '../explorer/nodes';
 import { refused } from '../lsp/failure';
@@ -123,7 +123,17 @@ export class SourceCommands {
       source.kind === 'snapshot'
         ? `Remove "${name}" from the view? The file is not deleted.`
         : `Remove the connection "${name}" from the settings?`;
-    if (await confirmed(question, 'Remove')) await connections.remove(source);
+    const saved = connections.savedSecrets(source);
+    if (saved.length === 0) {
+      if (await confirmed(question, 'Remove')) await connections.remove(source);
+      return;
+    }
+
+    const secrets = saved.join(' and ');
+    const withSecrets = `Remove and delete ${secrets}`;
+    const note = `Another workspace may use its saved ${secrets} too.`;
+    const choice = await askChoice(`${question} ${note}`, withSecrets, 'Remove only');
+    if (choice !== undefined) await connections.remove(source, choice === withSecrets ? saved : []);
   }
 
   private async showOverview(row: unknown): Promise<void> {

@@ -1,6 +1,6 @@
 /** Notifications and questions. Every one goes through here, so that none of its text is a link. */
-import { commands, ProgressLocation, ThemeIcon, window } from 'vscode';
-import type { CancellationToken, InputBoxOptions } from 'vscode';
+import { commands, ProgressLocation, QuickInputButtons, ThemeIcon, window } from 'vscode';
+import type { CancellationToken } from 'vscode';
 import { settingIn, settingsSection } from '#protocol/names';
 
 const OPEN_SETTING = 'Open setting';
@@ -31,8 +31,13 @@ export const showInformation = notifier('showInformationMessage');
 export const showWarning = notifier('showWarningMessage');
 export const showError = notifier('showErrorMessage');
 
+/** Asks in a dialog, whose first button is the default. Undefined if the user cancels. */
+export async function askChoice(text: string, ...buttons: string[]): Promise<string | undefined> {
+  return window.showWarningMessage(notificationText(text), { modal: true }, ...buttons);
+}
+
 export async function confirmed(text: string, yes: string): Promise<boolean> {
-  return (await window.showWarningMessage(notificationText(text), { modal: true }, yes)) === yes;
+  return (await askChoice(text, yes)) === yes;
 }
 
 /** A progress indicator that the user can cancel. */
@@ -68,6 +73,8 @@ export interface NoticeQuestion {
   readonly value?: string;
   readonly placeHolder?: string;
   readonly password?: boolean;
+  /** Gives a password's box a Back button, which dismisses it. */
+  readonly canGoBack?: boolean;
   /** Returns a validation message, or undefined if the text is valid. */
   readonly problem?: (text: string) => string | undefined;
 }
@@ -106,7 +113,7 @@ const PAST_THE_END = 1_000_000;
  * while. Later, the user may leave to copy a text.
  */
 function askPassword(
-  { title, prompt, placeHolder }: InputBoxOptions,
+  { title, prompt, placeHolder, canGoBack }: Omit<NoticeQuestion, 'problem'>,
   problem: (text: string) => string | undefined,
 ): Promise<string | undefined> {
   const box = window.createInputBox();
@@ -114,6 +121,7 @@ function askPassword(
   box.prompt = prompt;
   box.placeholder = placeHolder;
   box.password = true;
+  if (canGoBack) box.buttons = [QuickInputButtons.Back];
   box.ignoreFocusOut = true;
 
   // Setting the selection focuses the box. The command `focusQuickOpen` does not.
@@ -135,6 +143,7 @@ function askPassword(
       box.validationMessage = problem(box.value);
       if (box.validationMessage === undefined) end(box.value);
     });
+    box.onDidTriggerButton(() => end(undefined));
     box.onDidHide(() => end(undefined));
     box.show();
   });

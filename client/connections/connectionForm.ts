@@ -75,7 +75,12 @@ interface Result {
 
 const correctable: ReadonlySet<FailureCode> = new Set(['etcd', 'timeout', 'badRequest']);
 
-const isCorrectable = ({ code }: Failure): boolean => correctable.has(code);
+/** Whether the user left the prompt for a password or a passphrase. */
+export const wentBack = ({ code, needs }: Failure): boolean =>
+  code === 'cancelled' && needs !== undefined;
+
+const isCorrectable = (failure: Failure): boolean =>
+  correctable.has(failure.code) || wentBack(failure);
 
 const notChanged = (): FailureError => cancelledFailure('The connection was not changed.');
 
@@ -217,6 +222,10 @@ export class ConnectionForm {
 
   /** The step that failed says which field is wrong; without one the endpoints are asked for again. */
   private async problemOf(connection: ConnectionSetting, failure: Failure): Promise<Problem> {
+    if (wentBack(failure)) {
+      return { field: failure.needs === 'password' ? 'user' : 'clientCertificate', sentence: '' };
+    }
+
     for (const { checks, fix, field } of await this.diagnose(connection)) {
       const failed = checks.find(({ outcome }) => outcome === 'failed');
       if (failed === undefined || fix === undefined || field === undefined) continue;

@@ -19,9 +19,11 @@ import {
   type ConnectionFormSetup,
   type FormPrompts,
   tryToConnect,
+  wentBack,
 } from './connectionForm';
 import { Emitter } from '../common/emitter';
 import type { Memory } from '../common/memory';
+import { FormerNames } from './formerNames';
 import { DEMO, qualifiedId, type KnownSource } from './knownSource';
 import { KubeContexts, type KubeContextsSetup } from './kubeContexts';
 import type { SecretKind, Secrets } from './secrets';
@@ -43,6 +45,7 @@ export interface Prompts extends FormPrompts {
     kind: SecretKind,
     connection: ConnectionSetting,
     again: boolean,
+    canGoBack: boolean,
   ): Promise<string | undefined>;
   /** Connecting does not wait for this prompt. */
   remember(kind: SecretKind, connection: ConnectionSetting): Promise<boolean>;
@@ -67,6 +70,12 @@ export interface ConnectionsSetup extends KubeContextsSetup {
 
 type Connect = (token?: CancellationToken) => Promise<ConnectionStatus>;
 
+interface OpenOptions {
+  readonly token?: CancellationToken | undefined;
+  /** A dismissed prompt returns to the step before it, so it has a Back button. */
+  readonly canGoBack?: boolean;
+}
+
 type GivenSecrets = { [K in SecretKind]?: string };
 
 const LAST_SOURCE_KEY = 'etcdList.lastSource';
@@ -84,6 +93,8 @@ type SourceDetails = Pick<ConnectionSetting, 'user' | 'encryptionConfig' | 'seri
 export class Connections {
   /** Reopens the last connection after a language server restart. */
   private again: Connect | undefined;
+  /** The name under which `again` reopens an etcd. */
+  private etcdName = '';
   /** Fires when the result of `sources` may have changed. */
   readonly changed = new Emitter<readonly KnownSource[]>();
   readonly contexts: KubeContexts;
@@ -93,14 +104,17 @@ export class Connections {
   private status: ConnectionStatus = { state: 'disconnected' };
   private readonly snapshots: SnapshotFiles;
   private readonly form: ConnectionForm;
+  private readonly formerNames: FormerNames;
 
   constructor(private readonly setup: ConnectionsSetup) {
     this.contexts = new KubeContexts(setup, () => this.noteSettings());
     this.snapshots = new SnapshotFiles(setup.memory);
+    const names = (): string[] => setup.settings.read().connections.map(({ name }) => name);
+    this.formerNames = new FormerNames(setup.memory, names);
     this.form = new ConnectionForm({
       ...setup,
-      names: () => setup.settings.read().connections.map(({ name }) => name),
-      open: (connection) => this.openEtcd(connection),
+      names,
+      open: (connection) => this.openEtcd(connection, { canGoBack: true }),
       usePassword: (connection, password) =>
         setup.secrets.useInSession(connection, 'password', password),
       saved: () => this.noteSettings(),
@@ -126,9 +140,10 @@ export class Connections {
   sources(): readonly KnownSource[] {
     const { memory, settings } = this.setup;
     const hasPinned = settings.read().contexts.length > 0;
-    const last = memory.get(LAST_SOURCE_KEY) ?? { kind: 'etcd', id: memory.get(LAST_ETCD_KEY) };
+    const stored = memory.get(LAST_SOURCE_KEY) ?? { kind: 'etcd', id: memory.get(LAST_ETCD_KEY) };
+    const last = fits(SourceId, stored) && this.formerNames.resolve(stored);
     const rank = ({ source, isCurrent }: KnownSource): number => {
-      if (fits(SourceId, last) && sameSource(source, last)) return 0;
+      if (last && sameSource(source, last)) return 0;
 
       const isPreferred = hasPinned ? this.contexts.isPinned(source) : isCurrent;
       return isPreferred ? 1 : 2;
@@ -146,7 +161,8 @@ export class Connections {
   nameOf(source: SourceId): string {
     if (source.kind === 'snapshot') return this.snapshots.nameOf(source.id);
 
-    const known = [DEMO, ...this.all()].find((each) => sameSource(each.source, source));
+    const present = this.formerNames.resolve(source);
+    const known = [DEMO, ...this.all()].find((each) => sameSource(each.source, present));
     return known?.name ?? source.id;
   }
 
@@ -188,7 +204,10 @@ export class Connections {
     }
 
     const opened = await this.open(source, undefined, token);
-    if (opened.state === 'connected' && sameSource(opened.source, source)) {
+    if (
+      opened.state === 'connected' &&
+      sameSource(opened.source, this.formerNames.resolve(source))
+    ) {
       return takeHandle(opened);
     }
 
@@ -197,7 +216,8 @@ export class Connections {
   }
 
   isOpen(source: SourceId): boolean {
-    return this.status.state === 'connected' && sameSource(this.status.source, source);
+    const present = this.formerNames.resolve(source);
+    return this.status.state === 'connected' && sameSource(this.status.source, present);
   }
 
   /** Fails before the open connection is given up for a source that does not exist. */
@@ -243,9 +263,9 @@ export class Connections {
     return this.openSnapshot(params);
   }
 
-  /** Asks for a new name of an etcd connection or a context. Saved secrets do not depend on it. */
+  /** Asks for a new name of an etcd connection or a context. It stays open, and keeps its saved secrets. */
   async rename(source: SourceId): Promise<void> {
-    const { prompts, settings } = this.setup;
+    const { lsp, prompts, settings } = this.setup;
     const name = this.nameOf(source);
     const taken = this.all().flatMap((each) =>
       sameSource(each.source, source) ? [] : [each.name],
@@ -254,21 +274,41 @@ export class Connections {
     const next = (await prompts[isContext ? 'contextName' : 'newName'](name, taken))?.trim();
     if (next === undefined || next === name) return;
 
+    const handle = this.isOpen(source) ? takeHandle(this.status) : undefined;
     if (isContext) {
       await settings.setContextName(qualifiedId(source), next || undefined);
-
-      // The language server learns the name when it connects.
-      if (this.isOpen(source)) await this.open(source);
     } else {
       await settings.changeConnection(name, { ...this.written(name), name: next });
-      await this.closeIfOpen(source);
+      await this.formerNames.note(name, next);
     }
+
+    if (handle) {
+      this.etcdName = next;
+      await lsp.request('etcdList/renameConnection', { handle, name: this.nameOf(source) });
+    }
+
+    this.noteSettings();
   }
 
-  /** Removes an etcd connection from the settings, or a snapshot from the view. */
-  async remove(source: SourceId): Promise<void> {
-    if (source.kind === 'snapshot') await this.snapshots.remove(source.id);
-    else await this.setup.settings.changeConnection(source.id);
+  /** The secrets that VS Code has saved for a source. */
+  savedSecrets({ kind, id }: SourceId): readonly SecretKind[] {
+    const { secrets, expand } = this.setup;
+    return kind === 'etcd' ? secrets.savedKinds(expand(this.written(id))) : [];
+  }
+
+  /** Removes an etcd connection from the settings, or a snapshot from the view. Deletes the secrets in `forget` too. */
+  async remove(source: SourceId, forget: readonly SecretKind[] = []): Promise<void> {
+    const { settings, secrets, expand } = this.setup;
+    if (source.kind === 'snapshot') {
+      await this.snapshots.remove(source.id);
+    } else {
+      const connection = expand(this.written(source.id));
+      for (const kind of forget) await secrets.forget(connection, kind);
+      secrets.endSession(connection);
+      await settings.changeConnection(source.id);
+      await this.formerNames.note(source.id);
+    }
+
     await this.closeIfOpen(source);
   }
 
@@ -307,7 +347,8 @@ export class Connections {
   }
 
   private written(name: string): ConnectionSetting {
-    const found = this.setup.settings.read().connections.find((one) => one.name === name);
+    const { id } = this.formerNames.resolve({ kind: 'etcd', id: name });
+    const found = this.setup.settings.read().connections.find((one) => one.name === id);
     if (found) return found;
 
     throw refused(`The setting etcdList.connections has no connection "${plainText(name)}".`);
@@ -421,30 +462,39 @@ export class Connections {
     token?: CancellationToken,
   ): Promise<ConnectionStatus> {
     const { status, failure } = await tryToConnect(
-      () => this.openEtcd({ ...saved, ...changes }, token),
+      () => this.openEtcd({ ...saved, ...changes }, { token }),
       ({ needs }) => needs === 'user',
     );
     if (failure?.needs !== 'user') return status;
 
     const { prompts, settings } = this.setup;
-    const why = 'This etcd requires a user. Enter its name; you enter the password next.';
-    const user = (await prompts.text('user', '', why))?.trim();
-    if (!user) throw new FailureError(failure);
+    let why = 'This etcd requires a user. Enter its name; you enter the password next.';
+    let user: string | undefined = '';
+    for (;;) {
+      user = (await prompts.text('user', user, why))?.trim();
+      if (!user) throw new FailureError(failure);
 
-    const opened = await this.openEtcd({ ...saved, ...changes, user }, token);
-    if (opened.state === 'connected') {
-      await settings.changeConnection(saved.name, { ...saved, user });
+      const withUser = { ...saved, user };
+      const opened = await tryToConnect(
+        () => this.openEtcd({ ...withUser, ...changes }, { token, canGoBack: true }),
+        wentBack,
+      );
+      if (opened.status.state === 'connected') {
+        await settings.changeConnection(saved.name, withUser);
+      }
+
+      if (!opened.failure || !wentBack(opened.failure)) return opened.status;
+
+      why = '';
     }
-
-    return opened;
   }
 
   private async openEtcd(
     written: ConnectionSetting,
-    token?: CancellationToken,
+    { token, canGoBack = false }: OpenOptions,
   ): Promise<ConnectionStatus> {
     const connection = this.setup.expand(written);
-    const { secrets: given, asked } = await this.givenSecrets(connection);
+    const { secrets: given, asked } = await this.givenSecrets(connection, canGoBack);
     this.requested = { kind: 'etcd', id: connection.name };
     for (;;) {
       const { status, failure } = await tryToConnect(
@@ -461,7 +511,7 @@ export class Connections {
 
       // A saved secret that was refused must not be tried again.
       await this.setup.secrets.forget(connection, wanted).catch(() => undefined);
-      given[wanted] = await this.ask(wanted, connection, given[wanted] !== undefined);
+      given[wanted] = await this.ask(wanted, connection, given[wanted] !== undefined, canGoBack);
       asked.add(wanted);
     }
   }
@@ -469,6 +519,7 @@ export class Connections {
   /** Returns the saved secrets, and prompts for missing ones. */
   private async givenSecrets(
     connection: ConnectionSetting,
+    canGoBack = false,
   ): Promise<{ readonly secrets: GivenSecrets; readonly asked: Set<SecretKind> }> {
     const secrets: GivenSecrets = {};
     const asked = new Set<SecretKind>();
@@ -476,7 +527,7 @@ export class Connections {
       // If VS Code's storage fails, prompt as if nothing were saved.
       const kept = await this.setup.secrets.get(connection, kind).catch(() => undefined);
       if (kept === undefined) asked.add(kind);
-      secrets[kind] = kept ?? (await this.ask(kind, connection, false));
+      secrets[kind] = kept ?? (await this.ask(kind, connection, false, canGoBack));
     }
 
     return { secrets, asked };
@@ -487,10 +538,16 @@ export class Connections {
     return [...(user ? ['password' as const] : []), ...(encrypted ? ['passphrase' as const] : [])];
   }
 
-  private async ask(kind: SecretKind, connection: ConnectionSetting, again: boolean) {
-    const value = await this.setup.prompts.secret(kind, connection, again);
-    if (value === undefined) throw cancelledFailure(`Not connected: ${kind} missing.`);
-    return value;
+  private async ask(...question: Parameters<Prompts['secret']>): Promise<string> {
+    const value = await this.setup.prompts.secret(...question);
+    if (value !== undefined) return value;
+
+    const [needs] = question;
+    throw new FailureError({
+      code: 'cancelled',
+      sentence: `Not connected: ${needs} missing.`,
+      needs,
+    });
   }
 
   private async succeeded(
@@ -499,7 +556,12 @@ export class Connections {
     asked: ReadonlySet<SecretKind>,
   ): Promise<void> {
     const { lsp, secrets } = this.setup;
-    this.again = () => lsp.request('etcdList/connect', { connection, ...given });
+    this.etcdName = connection.name;
+    this.again = () =>
+      lsp.request('etcdList/connect', {
+        connection: { ...connection, name: this.etcdName },
+        ...given,
+      });
     for (const kind of asked) {
       const value = given[kind];
       if (value === undefined) continue;

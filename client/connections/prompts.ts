@@ -18,6 +18,11 @@ const labels: Record<SecretKind, (connection: ConnectionSetting) => string> = {
   passphrase: ({ name }) => `Passphrase of the client key of connection "${name}"`,
 };
 
+const refusals: Record<SecretKind, string> = {
+  password: 'That user or password was refused. ',
+  passphrase: 'That passphrase was refused. ',
+};
+
 /** The name to offer for a connection: the one that the user chose before, or else one from its endpoints. */
 function nameFor(endpoints: string, taken: readonly string[], refused?: Refused): string {
   // A name that differs from our earlier suggestion is the user's own.
@@ -109,11 +114,12 @@ export const prompts: Prompts = {
   notKept: (sentence) => {
     void showError(sentence);
   },
-  secret: async (kind, connection, again) =>
+  secret: async (kind, connection, again, canGoBack) =>
     askText({
       title: `etcd LIST: Connect to ${connection.name}`,
-      prompt: `${again ? `That ${kind} was refused. ` : ''}${labels[kind](connection)}`,
+      prompt: (again ? refusals[kind] : '') + labels[kind](connection),
       password: true,
+      canGoBack,
     }),
   remember: async (kind, { name }) => {
     const choice = await showInformation(

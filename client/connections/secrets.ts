@@ -4,7 +4,8 @@ import type { SecretStorage } from 'vscode';
 import type { ConnectionSetting, OptionName } from '#protocol/settings';
 import type { Memory } from '../common/memory';
 
-export type SecretKind = 'password' | 'passphrase';
+const KINDS = ['password', 'passphrase'] as const;
+export type SecretKind = (typeof KINDS)[number];
 
 export type SecretStore = Pick<SecretStorage, 'get' | 'store' | 'delete'>;
 
@@ -25,6 +26,15 @@ export class Secrets {
 
   useInSession(connection: ConnectionSetting, kind: SecretKind, value: string): void {
     this.session.set(keyOf(connection, kind), value);
+  }
+
+  /** Drops the secrets of a connection that were given only for this session. */
+  endSession(connection: ConnectionSetting): void {
+    for (const kind of KINDS) this.session.delete(keyOf(connection, kind));
+  }
+
+  savedKinds(connection: ConnectionSetting): SecretKind[] {
+    return KINDS.filter((kind) => this.index().includes(keyOf(connection, kind)));
   }
 
   async remember(connection: ConnectionSetting, kind: SecretKind, value: string): Promise<void> {

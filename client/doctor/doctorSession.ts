@@ -10,7 +10,7 @@ import { ReportSession, type ReportTab } from '../reports/reportSession';
 export class DoctorSession extends ReportSession<DoctorReport> {
   constructor(
     private readonly name: string,
-    private readonly connections: Pick<Connections, 'diagnose'>,
+    private readonly connections: Pick<Connections, 'diagnose' | 'nameOf'>,
     tab: ReportTab<DoctorReport>,
   ) {
     super(`Diagnosis: ${plainText(name)}`, tab);
@@ -20,7 +20,10 @@ export class DoctorSession extends ReportSession<DoctorReport> {
     return this.run('Checking the connection…', async ({ token, show }) => {
       show(null);
       const endpoints = await this.connections.diagnose(this.name, token);
-      show({ connection: plainText(this.name), endpoints });
+
+      // The connection may have been renamed since the page opened.
+      const name = this.connections.nameOf({ kind: 'etcd', id: this.name });
+      show({ connection: plainText(name), endpoints });
     });
   }
 

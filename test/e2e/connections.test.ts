@@ -1,9 +1,10 @@
 /** Adds a TLS etcd through the form and through an import. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
 import { makeCertificates, type Certificates } from '#test/network/certificates';
+import { tempFolder } from '#test/tempFolder';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { openWalkthrough, pictures, rowMenu, stepsDone, treeRow } from './support/explorer';
 import { connectByPalette, dialog } from './support/parts';
@@ -124,7 +125,8 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       );
       await until('the old name', async () => (await code.quickBox.inputValue()) === 'imported');
       await code.answer('renamed');
-      await treeRow(code, /^renamed/).waitFor();
+      await treeRow(code, /^renamed etcd 3\.7/).waitFor();
+      await code.statusBarItem(/^etcd renamed · RangeStream ✓$/).waitFor();
       const save = code.quickRows.filter({ hasText: /Connect and save/i });
       await rowMenu(code, /^renamed/, 'Edit connection…', save);
       await code.choose(/Connect and save/i);
@@ -136,9 +138,65 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       await pictures(code, 'diagnosis');
     });
 
+    it('asks for a user if the certificate names none, and lets the user correct a typo', async () => {
+      const code = workbench();
+      const { made } = running();
+      const users = [{ name: 'reader', password: 'battery', readPrefix: '/registry/' }];
+      const auth = { rootPassword: 'correct horse', users };
+      const guarded = await startEtcd('3.7', { auth, tls: { certificates: made, mode: 'mutual' } });
+      onTestFinished(() => guarded.stop());
+
+      // The name in this certificate is localhost, which is no user.
+      const folder = tempFolder();
+      copyFileSync(made.ca, join(folder, 'ca.crt'));
+      copyFileSync(made.serverCert, join(folder, 'healthcheck-client.crt'));
+      copyFileSync(made.serverKey, join(folder, 'healthcheck-client.key'));
+      await connectByPalette(code, /New etcd connection/);
+      await code.quickInput.getByText(/^Enter etcd endpoints/).waitFor();
+      await code.answer(guarded.endpoint);
+      await code.quickInput.getByText(/name for this connection/).waitFor();
+      await code.answer('guarded');
+      await code.quickInput.getByText(/^This etcd uses TLS/).waitFor();
+      await code.answer(folder);
+      await code.quickInput.getByText(/^etcd has no user/).waitFor();
+      await code.screenshot('a certificate without a user');
+      await code.answer('raeder');
+      await code.quickInput.getByText(/^Password of etcd user "raeder"/).waitFor();
+      await code.answer('battery');
+      await code.quickInput.getByText(/^That user or password was refused/).waitFor();
+      await pictures(code, 'a refused login');
+      await code.quickInput.getByRole('button', { name: /^Back/ }).click();
+      await field(code, 'Connection: User', 'raeder');
+      await code.answer('reader');
+      await code.quickInput.getByText(/^Password of etcd user "reader"/).waitFor();
+      await code.answer('battery');
+      await code.statusBarItem(/^etcd guarded/).waitFor();
+      await code.page.getByRole('button', { name: 'Save', exact: true }).click();
+
+      await rowMenu(code, /^guarded/, 'Remove connection', dialog(code));
+      await code.screenshot('removing a connection with a password');
+      await dialog(code).getByRole('button', { name: 'Remove and delete password' }).click();
+      await treeRow(code, /^guarded/).waitFor({ state: 'hidden' });
+    });
+
+    it('keeps its page working after it is renamed', async () => {
+      const code = workbench();
+      await treeRow(code, /^kubeadm/).click();
+      await code.statusBarItem(/^etcd kubeadm · RangeStream ✓$/).waitFor();
+      await code.palette('etcd LIST: Diagnose connection', /^kubeadm/);
+      const page = await code.panelFrame('Diagnosis: kubeadm');
+      await page.getByText('kubeadm works: no check failed.').waitFor();
+      await rowMenu(code, /^kubeadm/, 'Rename connection…', code.quickInput.getByText(/^New name/));
+      await code.answer('control');
+      await code.statusBarItem(/^etcd control · RangeStream ✓$/).waitFor();
+      await page.getByRole('button', { name: /Refresh|again/ }).click();
+      await page.getByText('control works: no check failed.').waitFor();
+      await code.screenshot('a page of a renamed connection');
+    });
+
     it('is removed in the view', async () => {
       const code = workbench();
-      for (const name of ['renamed', 'secure', 'kubeadm']) {
+      for (const name of ['renamed', 'secure', 'control']) {
         await rowMenu(code, new RegExp(`^${name}`), 'Remove connection', dialog(code));
         await dialog(code).getByRole('button', { name: 'Remove' }).click();
         await treeRow(code, new RegExp(`^${name}`)).waitFor({ state: 'hidden' });

@@ -8,6 +8,7 @@ import {
   type RunningEtcd,
 } from '#test/etcd/etcdServer';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';
+import { makeCertificates } from '#test/network/certificates';
 import { list, refusalOf, rowsOf, useServer, type Client } from '#test/processes/lspClient';
 
 const server = useServer();
@@ -203,5 +204,43 @@ describe.skipIf(etcdMissing('3.6'))('auth token', () => {
     expect(rows).not.toEqual([]);
     expect(done.total.returned).toBe(rows.length);
     expect(done.total.returned).toBeLessThan(pods);
+  });
+});
+
+describe.each(etcdVersions)('a client certificate on etcd %s', (version) => {
+  async function connectWith(name: string, readPrefix = '/registry/') {
+    const certificates = makeCertificates();
+    onTestFinished(() => certificates.remove());
+    // The name in this certificate is localhost.
+    const { ca, serverCert: cert, serverKey: key } = certificates;
+    const users = [{ name, password: 'battery', readPrefix }];
+    const auth = { rootPassword: 'correct horse', users };
+    const etcd = await startEtcd(version, { auth, tls: { certificates, mode: 'mutual' } });
+    onTestFinished(() => etcd.stop());
+    const client = await server.start();
+    const connection = { name: 'prod', endpoints: [etcd.url], tls: { ca, cert, key } };
+    const [diagnosis] = await client.request('etcdList/diagnose', { connection });
+    return {
+      client,
+      connection,
+      diagnosis,
+      user: diagnosis?.checks.find((check) => check.name === 'User'),
+    };
+  }
+
+  it.skipIf(etcdMissing(version))('needs a user if it names none that etcd has', async () => {
+    const { client, connection, diagnosis, user } = await connectWith('reader');
+    expect([user?.outcome, diagnosis?.field]).toEqual(['failed', 'user']);
+    expect(user?.text).toMatch(/^etcd has no user ".+", the name in the client certificate$/);
+    const { failure } = await refusalOf(client.request('etcdList/connect', { connection }));
+    expect(failure.needs).toBe('user');
+    const login = { connection: { ...connection, user: 'reader' }, password: 'battery' };
+    expect((await client.request('etcdList/connect', login)).state).toBe('connected');
+  });
+
+  it.skipIf(etcdMissing(version))('connects if its user may read only a prefix', async () => {
+    const { client, connection, user } = await connectWith('localhost', '/app/');
+    expect(user?.outcome).toBe('ok');
+    expect((await client.request('etcdList/connect', { connection })).state).toBe('connected');
   });
 });

@@ -359,6 +359,7 @@ describe('an untrusted workspace', () => {
     'etcdList/diagnose': undefined,
     'etcdList/disconnect': null,
     'etcdList/status': null,
+    'etcdList/renameConnection': { name: 'renamed' },
     'etcdList/probe': null,
     'etcdList/setRangeStreamGate': { on: true },
     'etcdList/resources': null,

@@ -20,11 +20,15 @@ export function createThrowDenied(
     if (!isEtcdError(error, 'permissionDenied')) throw error;
 
     // The periodic checks of a connection name their endpoint, and nobody reads their refusals.
-    const told = options?.endpoint === undefined ? await own.read(options?.signal) : undefined;
+    const told = options?.endpoint === undefined ? await own.read(options?.signal) : {};
 
     // etcd's proxy with --namespace adds a prefix to our keys, but not to those of a grant.
-    const grants = told?.some((grant) => allows(grant, key, rangeEnd)) ? undefined : told;
-    throw error.with({ denied: { user, key, rangeEnd, grants } });
+    const isMisleading = told.grants?.some((grant) => allows(grant, key, rangeEnd));
+    const grants = isMisleading ? undefined : told.grants;
+
+    // A user who has logged in, and is unknown now, was deleted.
+    const unknownUser = user === undefined ? told.unknownUser : undefined;
+    throw error.with({ denied: { user, key, rangeEnd, grants, unknownUser } });
   };
 }
 

@@ -89,6 +89,13 @@ const DESCRIPTIONS: Readonly<Record<EtcdErrorCode, DescribeError>> = {
       return [`etcd at ${endpoint} does not show its version and size to this user`];
     }
 
+    if (denied?.unknownUser !== undefined) {
+      return [
+        `etcd at ${endpoint} ${unknownUserText(denied.unknownUser)}`,
+        'set a user name and password',
+      ];
+    }
+
     const place = denied === undefined ? 'this range' : placeOf(denied);
     return [`${whoOf(denied)} may not read ${place} at ${endpoint}`, grantsText(denied?.grants)];
   },
@@ -137,6 +144,9 @@ function whoOf(denied: DeniedRead | undefined): string {
   if (denied?.user === undefined) return 'The user of this connection';
   return `The etcd user ${JSON.stringify(clean(denied.user))}`;
 }
+
+export const unknownUserText = (name: string): string =>
+  `has no user ${JSON.stringify(clean(name))}, the name in the client certificate`;
 
 const MAX_NAMED_GRANTS = 10;
 /** As a key it is the first one, and as a range's end it means no end. */

@@ -85,6 +85,8 @@ export interface DeniedRead {
   readonly rangeEnd: Uint8Array | undefined;
   /** What the user's roles allow it to read. Undefined if etcd did not tell. */
   readonly grants?: readonly Grant[] | undefined;
+  /** The name in the client certificate, if etcd has no such user. */
+  readonly unknownUser?: string | undefined;
 }
 
 /** Keys that a role may read. It is a hint: only a read shows what etcd allows now. */
@@ -160,3 +162,7 @@ export function undefinedIfDenied(error: unknown): undefined {
 
 export const errorText = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
+
+/** Whether etcd wants a login: we sent no user, and no client certificate names one that it has. */
+export const needsUser = (error: unknown): boolean =>
+  isEtcdError(error) && (error.code === 'userEmpty' || error.denied?.unknownUser !== undefined);

@@ -1,7 +1,7 @@
 /** Asks etcd what the logged-in user may read. No other file calls `UserGet` or `RoleGet`. */
 import { compareBytes, equalBytes, prefixEnd, startsWithBytes } from '#common/cluster/bytes';
 import type { Clock } from '#common/time/clock';
-import type { Grant } from './errors';
+import { isEtcdError, type DeniedRead, type Grant } from './errors';
 import { decodeReply, type WithHeader } from './replies';
 import type { Codec } from './rpc/codec';
 import { roleGetRequest, roleGetResponse, userGetRequest, userGetResponse } from './rpc/codecs';
@@ -15,8 +15,10 @@ const KEEP_MS = 10_000;
 /** Without a leader the calls hang, and the refusal must not wait a minute for a hint. */
 const DEADLINE_MS = 10_000;
 
+type OwnUser = Pick<DeniedRead, 'grants' | 'unknownUser'>;
+
 export class OwnGrants {
-  #answer: Promise<readonly Grant[] | undefined> | undefined;
+  #answer: Promise<OwnUser> | undefined;
   /** Monotonic time. Infinity while etcd is being asked. */
   #expiresAt = Infinity;
 
@@ -27,14 +29,16 @@ export class OwnGrants {
     private readonly clock: Clock,
   ) {}
 
-  /** In key order. Undefined if etcd does not tell. */
-  async read(signal: AbortSignal | undefined): Promise<readonly Grant[] | undefined> {
-    if (this.user === undefined) return undefined;
+  /** The user's grants in key order, or that there is no such user. Empty if etcd does not tell. */
+  async read(signal: AbortSignal | undefined): Promise<OwnUser> {
+    const { user } = this;
+    if (user === undefined) return {};
 
     if (this.#answer === undefined || this.clock.monotonic() >= this.#expiresAt) {
       this.#expiresAt = Infinity;
-      this.#answer = this.#ask(this.user)
-        .catch(() => undefined)
+      this.#answer = this.#ask(user)
+        .then((grants): OwnUser => ({ grants }))
+        .catch((error: unknown) => (isUnknownUser(error) ? { unknownUser: user } : {}))
         .finally(() => (this.#expiresAt = this.clock.monotonic() + KEEP_MS));
     }
 
@@ -70,6 +74,9 @@ export class OwnGrants {
     return grants.filter((grant, i) => !isCovered(grant, i));
   }
 }
+
+const isUnknownUser = (error: unknown): boolean =>
+  isEtcdError(error) && error.message === 'etcdserver: user name not found';
 
 function toGrant({ key, rangeEnd }: PlainMessage<Permission>): Grant {
   if (rangeEnd.length === 0) return { kind: 'key', key };

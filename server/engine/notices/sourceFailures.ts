@@ -17,6 +17,7 @@ import { etcdErrorParts } from '#engine/etcd/describe';
 import {
   isEtcdError,
   isNoLeader,
+  needsUser,
   type EtcdError,
   type EtcdErrorCode,
   type ReplySize,
@@ -50,7 +51,7 @@ export function etcdFailure(error: EtcdError, remedies: Remedies): FailureText {
     code: ETCD_CODES[error.code] ?? 'etcd',
     text: advice === undefined ? `${problem}.` : `${problem}: ${advice}.`,
     ...(error.code === 'authentication' && { needs: 'password' }),
-    ...(error.code === 'userEmpty' && { needs: 'user' }),
+    ...(needsUser(error) && { needs: 'user' }),
   };
 }
 
@@ -75,7 +76,7 @@ function etcdRemedy(error: EtcdError, remedies: Remedies): string | undefined {
   }
 
   if (code === 'deadline') return `try again, or ${remedies.raiseTimeout}`;
-  if (code === 'userEmpty') return remedies.setUser;
+  if (needsUser(error)) return remedies.setUser;
 
   switch (fault) {
     case 'noListener':

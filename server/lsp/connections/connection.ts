@@ -59,6 +59,10 @@ export function registerConnection(router: Router, deps: ConnectionDeps): void {
     return access && 'reader' in access ? accessVariables(access) : null;
   });
   router.handle('etcdList/probe', (_, { signal }) => holder.probe(signal));
+  router.handle('etcdList/renameConnection', ({ name }, { connection }) => {
+    connection.rename(name);
+    return holder.status;
+  });
   router.handle('etcdList/setRangeStreamGate', ({ on }) => {
     holder.setGate(on);
     return holder.status;
@@ -80,7 +84,7 @@ async function withProgress<T>(
 function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
   return async (signal, onChange) => {
     const { connection: access } = params;
-    const { name, root = DEFAULT_ROOT, tls } = access;
+    const { root = DEFAULT_ROOT, tls } = access;
     const config = await readerConfig(params, deps.readFile, signal);
     const encryption = await loadEncryptionFile(access, deps.readFile, signal);
     const openEtcd = await deps.etcdOpener(
@@ -88,7 +92,7 @@ function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
       deps,
     );
     const explain = (error: unknown): unknown => withTlsAdvice(error, tls);
-    const open = (changed: () => void, replaced?: Replacement): EtcdConnection => {
+    const open = (name: string, changed: () => void, replaced?: Replacement): EtcdConnection => {
       const opened: EtcdConnection = new EtcdConnection({
         name,
         id: { kind: 'etcd', id: name },
@@ -98,7 +102,7 @@ function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
         onChange: changed,
         onReplaced: (replacement) => {
           deps.log.info(replacement.sentence);
-          deps.holder.takeOver(opened, (next) => open(next, replacement));
+          deps.holder.takeOver(opened, (next) => open(opened.name, next, replacement));
         },
         replaced,
         explain,
@@ -107,7 +111,7 @@ function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
     };
 
     try {
-      return open(onChange);
+      return open(access.name, onChange);
     } catch (error) {
       throw explain(error);
     }

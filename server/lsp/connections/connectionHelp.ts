@@ -92,13 +92,13 @@ function toImportResult(imported: ImportedConnection): ImportResult {
 
 /** The field names that the connection form uses. */
 const WORDS: ConnectionWords = {
-  ca: 'CA certificate',
-  clientCertificate: 'Client certificate and key',
-  serverName: 'Server name (tls.serverName)',
+  ca: 'the field "CA certificate"',
+  clientCertificate: 'the field "Client certificate and key"',
+  serverName: 'the field "Server name"',
   tls: 'the certificates',
-  user: 'User',
+  user: 'the field "User"',
   password: 'the password',
-  root: (root) => `the storage root ${root}`,
+  root: (root) => `the field "Storage root" to ${root}`,
 };
 
 const STEP_TIMEOUT_MS = 5000;

@@ -2,7 +2,7 @@
 import { NO_LEADER } from '#common/text/quorum';
 import { asSentence } from '#common/text/sentences';
 import { utf8 } from '#common/cluster/bytes';
-import { isEtcdError } from '#engine/etcd/errors';
+import { isEtcdError, needsUser } from '#engine/etcd/errors';
 import type { Member } from '#engine/etcd/interfaces';
 import { compareEndpoints, listMembers, MEMBER_NOTE_MS } from '#engine/sources/clusterMembers';
 import { probeRangeStream, type RangeStreamProbe } from '#engine/etcd/probe';
@@ -123,7 +123,19 @@ export class EtcdConnection extends OpenConnection {
       if (isEtcdError(readFailure, 'userEmpty')) throw readFailure;
     }
 
+    const isDenied = results.some(({ readFailure }) =>
+      isEtcdError(readFailure, 'permissionDenied'),
+    );
+    if (isDenied && !this.parts.access.user) await this.requireKnownUser(signal);
     await this.requireOneCluster(signal);
+  }
+
+  /** Rejects if the client certificate names no etcd user. The monitor's reads do not ask etcd why it refused. */
+  private async requireKnownUser(signal: AbortSignal): Promise<void> {
+    const request = { key: rootBytes(this.root), countOnly: true };
+    await this.etcd.reader.range(request, { signal }).catch((error: unknown) => {
+      if (needsUser(error)) throw error;
+    });
   }
 
   private async requireOneCluster(signal: AbortSignal): Promise<void> {

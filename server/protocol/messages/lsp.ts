@@ -95,6 +95,7 @@ import type { WatchCacheInfo } from '../connections/watchCache';
 /** The parameters of the requests that need a connection, and end with it. */
 export const connectionParams = {
   'etcdList/probe': nothing,
+  'etcdList/renameConnection': record({ name: text() }),
   'etcdList/namespaces': nothing,
   'etcdList/storedResources': nothing,
   'etcdList/keyLevel': PrefixParams,
@@ -174,6 +175,8 @@ interface Results {
   /** How etcdctl and etcd-list reach the etcd of the open connection; null without one. */
   'etcdList/accessVariables': AccessVariables | null;
   'etcdList/probe': ConnectionStatus;
+  /** Gives the open connection another name. It stays open, and its handles stay valid. */
+  'etcdList/renameConnection': ConnectionStatus;
   'etcdList/setRangeStreamGate': ConnectionStatus;
   /** Built-in resources and what is stored. Reads no values. */
   'etcdList/resources': readonly ResourceEntry[];

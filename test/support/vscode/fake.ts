@@ -75,6 +75,8 @@ export const languages = {
 
 export const lm = { registerMcpServerDefinitionProvider: registration() };
 
+export const QuickInputButtons = { Back: { iconPath: 'back' } };
+
 export const window = {
   activeTextEditor: undefined as object | undefined,
   visibleTextEditors: [] as readonly object[],

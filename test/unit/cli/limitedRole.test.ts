@@ -238,7 +238,7 @@ describe('doctor', () => {
   it('fails for a user who may read nothing', async () => {
     const { code, out } = await (await limited({ log: [['/log/', '/log0', WRITE]] })).run('doctor');
     expect(code).toBe(1);
-    expect(out).toMatch(/none of its roles allows reading.*To fix it: Give another user/s);
+    expect(out).toMatch(/none of its roles allows reading.*To fix it: Set --user to another user/s);
   });
 });
 

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { takeHandle, type ConnectionHandle } from '#protocol/messages/handle';
 import { defaultQuery } from '#protocol/model';
-import { useServer } from '#test/processes/lspClient';
+import { connectTo, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 
@@ -12,6 +13,17 @@ async function setup() {
   const read = (handle: ConnectionHandle) => client.request('etcdList/namespaces', { handle });
   return { client, open, read };
 }
+
+it('keeps the handles of a renamed connection valid', async () => {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  const client = await server.start();
+  const handle = takeHandle(await connectTo(client, etcd.endpoint));
+  await client.request('etcdList/renameConnection', { handle, name: 'live' });
+  const renamed = { name: 'live', source: { kind: 'etcd', id: 'live' } };
+  expect(client.statuses.at(-1)).toMatchObject(renamed);
+  expect(await client.request('etcdList/probe', { handle })).toMatchObject(renamed);
+});
 
 it('keeps a handle after a refresh, a changed setting and a failed switch', async () => {
   const { client, open, read } = await setup();

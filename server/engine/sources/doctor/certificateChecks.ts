@@ -46,7 +46,7 @@ export function serverCertificate(
         field: 'ca',
         fix:
           tls?.rootCertificate === undefined
-            ? `Give the certificate of the CA ${signerOf(certificate)} with ${words.ca}.`
+            ? `Set ${words.ca} to the certificate of the CA ${signerOf(certificate)}.`
             : `This CA did not sign it. Set ${words.ca} to the certificate of ${signerOf(certificate)}.`,
       };
   }

@@ -184,7 +184,7 @@ export class ConnectionChecks {
       if (this.subject.tls === undefined && (await this.speaksTls())) {
         return {
           text: 'the server expects TLS',
-          fix: `Write https:// before the endpoint, and give its CA with ${this.subject.words.ca}.`,
+          fix: `Write https:// before the endpoint, and set ${this.subject.words.ca} to its CA.`,
         };
       }
 

@@ -5,8 +5,14 @@ import { NEARLY_FULL } from '#common/cluster/databaseLimit';
 import { cellText } from '#common/text/escape';
 import { shareText } from '#common/text/figures';
 import { counted } from '#common/text/numbers';
-import { describeEtcdError, grantsText } from '#engine/etcd/describe';
-import { isEtcdError, isLearnerRefusal, isNoLeader, type EtcdErrorCode } from '#engine/etcd/errors';
+import { describeEtcdError, grantsText, unknownUserText } from '#engine/etcd/describe';
+import {
+  isEtcdError,
+  isLearnerRefusal,
+  isNoLeader,
+  needsUser,
+  type EtcdErrorCode,
+} from '#engine/etcd/errors';
 import type { EtcdReader, MemberStatus, RangeReply } from '#engine/etcd/interfaces';
 import { listMembers, matchMembers, MEMBER_NOTE_MS } from '../clusterMembers';
 import { probeRangeStream } from '#engine/etcd/probe';
@@ -155,22 +161,25 @@ async function checkUser(
 ): Promise<EtcdReader> {
   const { auth, root, words } = subject;
   const first = await readRoot(anonymous, root, signal);
-  const needsUser = isEtcdError(first) && NEEDS_USER.has(first.code);
-  if (!needsUser) {
+  const isRefused = isEtcdError(first) && NEEDS_USER.has(first.code);
+  if (!isRefused) {
     findings.set('User', first instanceof Error ? NOT_KNOWN : { text: 'not required' });
     findings.set('Permission', await permission(first, anonymous, subject, signal));
     return anonymous;
   }
 
   if (auth === undefined) {
+    if (needsUser(first)) {
+      const name = first.denied?.unknownUser;
+      const text = name === undefined ? 'etcd requires a user' : `etcd ${unknownUserText(name)}`;
+      findings.set('User', { text, fix: `Set ${words.user} to an etcd user.`, field: 'user' });
+      return anonymous;
+    }
+
     // If etcd denies a read without a login, it took the user from the client certificate.
-    const isEmpty = first.code === 'userEmpty';
-    const text = isEmpty ? 'etcd requires a user' : 'the client certificate names the user';
-    findings.set(
-      'User',
-      isEmpty ? { text, fix: `Give an etcd user with ${words.user}.`, field: 'user' } : { text },
-    );
-    if (!isEmpty) findings.set('Permission', await permission(first, anonymous, subject, signal));
+    const isKnown = first.denied?.grants !== undefined;
+    findings.set('User', isKnown ? { text: 'the client certificate names the user' } : NOT_KNOWN);
+    findings.set('Permission', await permission(first, anonymous, subject, signal));
     return anonymous;
   }
 
@@ -218,8 +227,8 @@ async function permission(
     }
 
     const text = `this user may not read ${prefix}${grants ? `: ${grantsText(grants)}` : ''}`;
-    const ask = grants ? 'Give' : 'If this user may read a prefix, list that one. Otherwise give';
-    const fix = `${ask} another user with ${words.user}, or read through the API server. A user with access to ${prefix} can read every Secret, so grant it only to an administrator.`;
+    const ask = grants ? 'Set' : 'If this user may read a prefix, list that one. Otherwise set';
+    const fix = `${ask} ${words.user} to another user, or read through the API server. A user with access to ${prefix} can read every Secret, so grant it only to an administrator.`;
     return { text, fix, field: 'user' };
   }
 
@@ -243,7 +252,7 @@ async function permission(
     field: 'root',
     fix:
       other === undefined
-        ? `Set the storage prefix of the API server (--etcd-prefix) with ${words.root('PREFIX')}.`
+        ? `If the API server runs with --etcd-prefix=PREFIX, set ${words.root('PREFIX')}.`
         : `This etcd has keys below ${cellText(other)}: set ${words.root(cellText(other))}.`,
   };
 }

@@ -7,9 +7,10 @@ import { window } from '#test/vscode/fake';
 import { connected } from '../support';
 
 const confirmed = vi.hoisted(() => vi.fn());
+const askChoice = vi.hoisted(() => vi.fn());
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
-vi.mock('#client/common/notices', () => ({ confirmed }));
+vi.mock('#client/common/notices', () => ({ askChoice, confirmed }));
 
 const FILE = '/downloads/shop.yaml';
 
@@ -29,6 +30,9 @@ function setup(names: readonly string[] = ['prod']) {
     ensureOpen: vi.fn(),
     isInUse: vi.fn(() => false),
     removeKubeconfig: vi.fn(),
+    remove: vi.fn(),
+    nameOf: () => 'prod',
+    savedSecrets: () => ['password'],
   };
   const handlers = new SourceCommands({ connections } as unknown as Services).handlers();
   const [open, remove] = [handlers[commands.openKubeconfig], handlers[commands.removeKubeconfig]];
@@ -84,3 +88,21 @@ it('does not start again when a row is clicked while it connects', async () => {
   await handlers[commands.connectTo]({ source: contextSource('prod', FILE) });
   expect(connections.ensureOpen).not.toHaveBeenCalled();
 });
+
+it.each([
+  ['Remove and delete password', [['password']]],
+  ['Remove only', [[]]],
+  [undefined, []],
+])(
+  'offers first to delete the saved password of a removed connection: %s',
+  async (answer, deleted) => {
+    const { connections, handlers } = setup();
+    askChoice.mockResolvedValue(answer);
+    await handlers[commands.removeConnection]({ source: { kind: 'etcd', id: 'prod' } });
+    expect(askChoice.mock.lastCall?.slice(1)).toEqual([
+      'Remove and delete password',
+      'Remove only',
+    ]);
+    expect(connections.remove.mock.calls.map(([, kinds]: unknown[]) => kinds)).toEqual(deleted);
+  },
+);

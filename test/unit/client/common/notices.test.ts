@@ -35,6 +35,7 @@ describe('a password prompt', () => {
       onDidAccept: on(),
       onDidHide: on(),
       onDidChangeValue: on(),
+      onDidTriggerButton: on(),
       show: vi.fn(),
       dispose: vi.fn(),
     };
@@ -51,6 +52,12 @@ describe('a password prompt', () => {
   beforeEach(() => {
     vi.useFakeTimers();
     return () => vi.useRealTimers();
+  });
+
+  it('is dismissed by its Back button', async () => {
+    const { box, answer } = ask();
+    box.onDidTriggerButton.mock.calls[0]![0]();
+    expect(await answer).toBeUndefined();
   });
 
   it('takes the focus back until it is answered', async () => {

@@ -127,6 +127,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     secrets,
     endpoints,
     name,
+    newName,
     keepAnyway,
     notKept,
     settings,
@@ -166,10 +167,10 @@ describe('Connections', () => {
       [undefined, 'hunter2'],
     );
     await expect(service.open(etcd('dev'))).rejects.toThrow('requires a user');
-    text.mockResolvedValue(' reader ');
-    await expect(service.open(etcd('dev'))).rejects.toThrow('password missing');
     expect(connections[0]).toEqual(plain);
+    text.mockResolvedValueOnce('raeder').mockResolvedValueOnce(' reader ');
     expect(await service.open(etcd('dev'))).toEqual(connected);
+    expect(text.mock.lastCall).toEqual(['user', 'raeder', '']);
     expect(connections[0]).toEqual({ ...plain, user: 'reader' });
     expect(sent().at(-1)).toEqual({ connection: connections[0], password: 'hunter2' });
   });
@@ -381,6 +382,76 @@ describe('Connections', () => {
     await service.remove(etcd('prod'));
     expect(connections).toEqual([withKey]);
     expect(lsp.asked.at(-1)?.method).toBe('etcdList/disconnect');
+  });
+
+  it('keeps a renamed connection open, also for what knows its former names', async () => {
+    const { service, lsp, sent, newName, connections } = setup(() => connected, ['hunter2']);
+    lsp.answers['etcdList/renameConnection'] = ({ name }: { name: string }) =>
+      service.noteStatus({ ...connected, name, source: etcd(name) });
+    lsp.answers['etcdList/diagnose'] = () => [];
+    await service.open(etcd('prod'));
+    service.noteStatus(connected);
+    await service.rename(etcd('prod'));
+    newName.mockResolvedValueOnce('live');
+    await service.rename(etcd('other'));
+
+    expect(await service.ensureOpen(etcd('prod'))).toMatchObject({ source: etcd('live') });
+    expect([service.nameOf(etcd('other')), names(service)[0], sent().length]).toEqual([
+      'live',
+      'live',
+      1,
+    ]);
+    await service.diagnose('prod');
+    await service.restore();
+    expect(sent().at(-1)).toEqual({
+      connection: { ...withUser, name: 'live' },
+      password: 'hunter2',
+    });
+
+    connections.push({ name: 'prod', endpoints: ['new:1'] });
+    expect(service.isOpen(etcd('prod'))).toBe(false);
+    lsp.answers['etcdList/disconnect'] = () => ({ state: 'disconnected' });
+    await service.remove(etcd('live'));
+    connections.push({ name: 'live', endpoints: ['new:2'] });
+    await expect(service.diagnose('other')).rejects.toThrow('has no connection "other"');
+  });
+
+  it.each([
+    ['asks for the password again if it was deleted too', true, true, 2],
+    ['keeps a saved password if the user wants that', true, false, 1],
+    ['asks again for a password that was not saved', false, false, 2],
+  ])('after a removal, %s', async (_title, isSaved, deletes, questions) => {
+    const { service, connections, ask, remember } = setup(() => connected, ['one', 'two']);
+    remember.mockResolvedValue(isSaved);
+    await service.open(etcd('prod'));
+    const saved = () => service.savedSecrets(etcd('prod'));
+    await expect.poll(saved).toEqual(isSaved ? ['password'] : []);
+    await service.remove(etcd('prod'), deletes ? saved() : []);
+    connections.push(withUser);
+    await service.open(etcd('prod'));
+    expect(ask).toHaveBeenCalledTimes(questions);
+  });
+
+  it('goes back from the password to a mistyped user, and keeps the other fields', async () => {
+    const { service, lsp, connections, text, ask, endpoints } = setup(
+      ({ connection: { user } }) => {
+        if (user === 'ada') return connected;
+        throw new FailureError(user ? wrong : { ...wrong, needs: 'user' });
+      },
+      ['hunter2', undefined, 'hunter2'],
+    );
+    lsp.answers['etcdList/diagnose'] = () => diagnosed('user', 'etcd requires a user');
+    text.mockResolvedValueOnce('daa').mockResolvedValueOnce('ada');
+    await service.add();
+    expect([text.mock.lastCall, endpoints.mock.calls.length]).toEqual([['user', 'daa', ''], 1]);
+    expect(ask.mock.calls.map(([, , , canGoBack]) => canGoBack)).toEqual([true, true, true]);
+    expect(connections.at(-1)).toEqual({ name: 'new', endpoints: ['x:1', 'y:2'], user: 'ada' });
+  });
+
+  it('goes back from the passphrase to the client certificate', async () => {
+    const { service, file } = setup(() => connected);
+    await expect(service.edit(etcd('tls'))).rejects.toThrow('not changed');
+    expect(file.mock.calls).toEqual([['cert', '', '']]);
   });
 
   it('diagnoses a connection with its password, and stays connected', async () => {

@@ -29,6 +29,7 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
     'etcdList/connectContext': (params: { context: string; kubeconfig?: string }) =>
       opened(contextSource(params.context, params.kubeconfig)),
     'etcdList/connectSnapshot': () => opened(snapshot),
+    'etcdList/renameConnection': () => connected,
     'etcdList/disconnect': () => ({ state: 'disconnected' }),
   });
   const state = { isTrusted: true, isBusy: true, stamp: 'first', onChange: (): void => undefined };
@@ -198,7 +199,10 @@ describe('kubeconfig contexts', () => {
     const { connections, lsp } = setup({ contexts: ['prod'] });
     await connections.open(context);
     await connections.rename(context);
-    expect(lsp.asked.at(-1)?.params).toEqual({ context: 'prod', name: 'live' });
+    expect(lsp.asked.at(-1)).toMatchObject({
+      method: 'etcdList/renameConnection',
+      params: { name: 'live' },
+    });
     expect(connections.nameOf(etcd)).toBe('prod');
   });
 

@@ -8,7 +8,14 @@ vi.mock('vscode', () => import('#test/vscode/fake'));
 
 function setup(diagnose: Connections['diagnose']) {
   const post = vi.fn();
-  return { post, session: new DoctorSession('prod', { diagnose }, { post, close: vi.fn() }) };
+  return {
+    post,
+    session: new DoctorSession(
+      'prod',
+      { diagnose, nameOf: ({ id }) => id },
+      { post, close: vi.fn() },
+    ),
+  };
 }
 
 it('ends the checks on Cancel', async () => {

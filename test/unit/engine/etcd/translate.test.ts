@@ -82,7 +82,7 @@ describe('translateFailure', () => {
 });
 
 describe('a refused read', () => {
-  const untold = { read: () => Promise.resolve(undefined) };
+  const untold = { read: () => Promise.resolve({}) };
   const denied = (user: string | undefined, key: string, rangeEnd?: string): Promise<string> =>
     createThrowDenied(user, untold)(
       translate(status.PERMISSION_DENIED, 'etcdserver: permission denied'),
@@ -129,7 +129,7 @@ describe('a refused read', () => {
     ['/d', '/e', true],
     ['/h', undefined, true],
   ])('lists the grants only if none covers %j to %j: %s', async (key, end, isListed) => {
-    const refusal = createThrowDenied('x', { read: () => Promise.resolve(grants) })(
+    const refusal = createThrowDenied('x', { read: () => Promise.resolve({ grants }) })(
       translate(status.PERMISSION_DENIED, 'etcdserver: permission denied'),
       { key: utf8(key), ...(end !== undefined && { rangeEnd: utf8(end) }) },
       {},

@@ -233,7 +233,7 @@ describe('a diagnosis with TLS', () => {
   it('reports a missing or wrong CA', async () => {
     const endpoint = await secure(false);
     const without = failure(await diagnosed(`https://${endpoint}`));
-    expect(without).toMatch(/^TLS: not trusted.*Give the certificate.*test CA" with --cacert/);
+    expect(without).toMatch(/^TLS: not trusted.*Set --cacert to the certificate.*test CA"/);
     const tls = { rootCertificate: read(files.wrongCa) };
     const other = failure(await diagnosed(endpoint, { tls }));
     expect(other).toMatch(/^TLS: not trusted.*did not sign it. Set --cacert/);
