@@ -1,4 +1,4 @@
-// Asks `etcd-list lsp` for completions, and orders and accepts them as VS Code does.
+// Asks `etcd-list lsp` for completions, and orders them with VS Code's own matcher.
 import { spawn } from 'node:child_process';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -8,6 +8,7 @@ import { createMessageConnection } from 'vscode-jsonrpc/node';
 import { cacheDir } from '../../programs/etcd/binaries.mjs';
 import { makeFolder } from '../../support/runner/makeFolder.mjs';
 import { npm } from '../../support/runner/npm.mjs';
+import { cursorIn, inEditorOrder } from './rows.mjs';
 import { CURSOR } from './selectors.mjs';
 
 const POLL_MS = 200;
@@ -30,35 +31,7 @@ async function loadMatcher() {
   return (await import(pathToFileURL(file).href)).fuzzyScoreGracefulAggressive;
 }
 
-const match = await loadMatcher();
-
-function cursorIn(text) {
-  const lines = text.slice(0, text.indexOf(CURSOR)).split('\n');
-  return { line: lines.length - 1, character: lines.at(-1).length, before: lines.at(-1) };
-}
-
-/** As `CompletionModel` does: the best match of the typed text first, and then by `sortText`. */
-export function inEditorOrder(items, before) {
-  const options = { firstMatchCanBeWeak: false, boostFullMatch: true };
-  const scored = items.flatMap((item) => {
-    const typed = before.slice(item.textEdit.range.start.character).trimStart();
-    if (typed === '') return { item, score: -100 };
-    const text = item.filterText ?? item.label;
-    const found = match(typed, typed.toLowerCase(), 0, text, text.toLowerCase(), 0, options);
-    return found ? { item, score: found[0] } : [];
-  });
-  scored.sort((a, b) => b.score - a.score || (a.item.sortText < b.item.sortText ? -1 : 1));
-  return scored.map(({ item }) => item);
-}
-
-/** The cursor ends up behind the item. */
-export function accept(text, { textEdit: { range, newText } }) {
-  const { line, character } = cursorIn(text);
-  const at = text.indexOf(CURSOR);
-  if (range.start.line !== line || range.end.line !== line) throw new Error('edits another line');
-  const [start, end] = [range.start, range.end].map((each) => at + each.character - character);
-  return text.slice(0, start) + newText + CURSOR + text.slice(end + CURSOR.length);
-}
+export const match = await loadMatcher();
 
 /** Resolves when the server has read the workspace. Without `helm`, it renders no chart. */
 export async function startEditor(program, helm, root) {
@@ -133,7 +106,7 @@ export async function startEditor(program, helm, root) {
           items.length >= 100 ||
           retries === MAX_RETRIES
         ) {
-          return inEditorOrder(items, before);
+          return inEditorOrder(items, before, match);
         }
       }
     },

@@ -5,7 +5,8 @@ import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root as project } from '../../../scripts/setup.mjs';
 import { findHelm, newestHelm } from '../../helm/helm.mjs';
-import { accept, startEditor } from './editor.mjs';
+import { startEditor } from './editor.mjs';
+import { accept } from './rows.mjs';
 import { CURSOR, draw, groupBy, isRight, questionsFor, readFolder } from './selectors.mjs';
 import { checkManifests, checkTemplates } from './validity.mjs';
 

@@ -4,7 +4,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root as project } from '../../../scripts/setup.mjs';
 import { findCheckouts } from '../checkouts.mjs';
-import { startEditor } from './editor.mjs';
+import { match, startEditor } from './editor.mjs';
 import { draw, groupBy, readFolder } from './selectors.mjs';
 import { typeLine, withoutExtension } from './typist.mjs';
 
@@ -49,14 +49,14 @@ function linesToType({ lines, at, body, isMap }) {
 /** The rest of the file is there, and the selector grows line by line. */
 async function typeSelector(editor, selector) {
   const { root, file, lines, before, after } = selector;
-  const server = { triggers: editor.triggers, list: (marked) => editor.list(file, marked) };
+  const server = { match, triggers: editor.triggers, list: (marked) => editor.list(file, marked) };
   const { first, own } = linesToType(selector);
   const below = ['', ...lines.slice(first + own.length)].join('\n') + after;
   const rows = [];
   for (const [i, line] of own.entries()) {
     const above = before + [...lines.slice(0, first + i), ''].join('\n');
     const place = `${basename(root)}/${relative(root, file)}:${above.split('\n').length}`;
-    const alone = await typeLine(withoutExtension, above, line, below);
+    const alone = await typeLine({ ...withoutExtension, match }, above, line, below);
     rows.push({ place, line, alone, ...(await typeLine(server, above, line, below)) });
   }
   // A closed manifest would be missing from the index until it is read again.

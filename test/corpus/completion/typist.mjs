@@ -1,6 +1,6 @@
 // Types a line key by key, and follows VS Code's list of suggestions with its default settings: when
 // it opens, when it asks the server again, and when it shows the words of the document instead.
-import { accept, inEditorOrder } from './editor.mjs';
+import { accept, inEditorOrder } from './rows.mjs';
 import { CURSOR } from './selectors.mjs';
 
 /** In YAML, a word is a decimal number or has no punctuation but `_`. */
@@ -63,7 +63,7 @@ class Typist {
   }
 
   open(list, start = this.word.start) {
-    const shown = inEditorOrder(list.items, this.typed);
+    const shown = inEditorOrder(list.items, this.typed, this.server.match);
     const column = list.column ?? this.typed.length;
     this.session = shown.length > 0 ? { ...list, shown, start, column } : undefined;
   }
@@ -89,13 +89,12 @@ class Typist {
 }
 
 /**
- * Types `line` between `above` and `below`, and presses Enter. `server` has the `triggers`, and a `list`
- * for a text with a cursor. Returns what Enter did, and the line after it.
+ * Types `line` between `above` and `below`, and presses Enter. `server` has the `triggers`, a `list` for a
+ * text with a cursor, and the editor's `match`. Returns what Enter did, and the line after it.
  */
-export async function typeLine(server, above, line, below) {
-  const [indent] = /^ */.exec(line);
-  const typist = new Typist(server, above, indent, below);
-  for (const key of line.slice(indent.length)) await typist.press(key);
+export async function typeLine(server, above, line, below, from = line.search(/[^ ]|$/)) {
+  const typist = new Typist(server, above, line.slice(0, from), below);
+  for (const key of line.slice(from)) await typist.press(key);
   const { session } = typist;
   if (session === undefined) return { outcome: 'new line', result: line };
   const result = typist.accepted();

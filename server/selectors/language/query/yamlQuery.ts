@@ -402,7 +402,8 @@ function valueWord({ name, type }: YamlQueryField, text: MappedText): WordAtCurs
     case 'resourceVersionMatch':
       return { ...choice, choices: MATCH_CHOICES };
     default:
-      return undefined;
+      // With no choices, the editor does not offer the file's words either.
+      return { ...place, kind: 'choice' };
   }
 }
 

@@ -188,11 +188,11 @@ function isValid({ kind }: CompletionContext, text: string): boolean {
 }
 
 function toCompletionItem(
-  { text, detail, fitsRest }: StoredCandidate,
+  { text, detail, fitsRest, aliases }: StoredCandidate,
   context: CompletionContext,
   place: number,
 ): CompletionItem[] {
-  const { kind, span, encoding, suffix = '' } = context;
+  const { kind, span, typed, encoding, suffix = '' } = context;
   const put = encodeText(kind === 'fieldValue' ? escapeFieldValue(text) : text, encoding);
 
   // An empty value can be inserted only if it is written with quotes.
@@ -202,12 +202,16 @@ function toCompletionItem(
 
   // In a URL, people type a slash as it is or as %2F.
   const spellings = encoding === 'percent' && put !== text ? `${text} ${put}` : put;
+  const written = isQuoted ? text : spellings;
+
+  // Editors rank by the filter, in which `cm` would fit other resources better than `configmaps`.
+  const isAbbreviated = typed.length <= text.length && aliases?.includes(typed.toLowerCase());
   return [
     {
       label: cellText(text === '' ? put : text),
       detail,
       edit: { span, text: put + suffix },
-      filterText: isQuoted ? text : spellings,
+      filterText: isAbbreviated ? typed : written,
       ...(fitsRest && { fitsRest }),
       sortText: String(place).padStart(4, '0'),
     },

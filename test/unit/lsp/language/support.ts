@@ -5,7 +5,7 @@ import { DiagnosticsPublisher } from '#lsp/language/diagnosticsPublisher';
 import type { Severities } from '#selectors/language/diagnostics';
 import { MatchCounts } from '#lsp/language/matchCounts';
 import { AnalysisCache } from '#lsp/language/analysisCache';
-import { DocumentWorker } from '#lsp/language/documentWorker';
+import { DocumentWorker, type StartThread } from '#lsp/language/documentWorker';
 import { RequestHandler } from '#selectors/language/worker/requestHandler';
 import type { ToWorker } from '#selectors/language/worker/messages';
 import { openDocument } from '#selectors/language/openDocument';
@@ -75,26 +75,27 @@ export function change(document: TextDocument, text: string): void {
   TextDocument.update(document, [{ text }], document.version + 1);
 }
 
+/** A worker's thread that is this one. `deliver` decides when each reply arrives. */
+export function inProcessThread(deliver: (pass: () => void) => void = queueMicrotask): StartThread {
+  const handler = new RequestHandler(openDocument);
+  return ({ received }) => ({
+    send: (message: ToWorker) => {
+      const answer = handler.handle(message);
+
+      // A real thread's answers are copies.
+      if (answer !== undefined) deliver(() => received(structuredClone(answer)));
+    },
+    cancel: () => undefined,
+    end: () => undefined,
+  });
+}
+
 /** A worker in the same thread. Its replies wait between `hold` and `letGo`. */
 export function inProcessWorker(timers = new Timers()) {
-  const handler = new RequestHandler(openDocument);
   const held: (() => void)[] = [];
   let isHolding = false;
   const worker = new DocumentWorker({
-    startThread: ({ received }) => ({
-      send: (message: ToWorker) => {
-        const answer = handler.handle(message);
-        if (answer === undefined) return;
-        const pass = (): void => {
-          // A real thread's answers are copies.
-          received(structuredClone(answer));
-        };
-        if (isHolding) held.push(pass);
-        else queueMicrotask(pass);
-      },
-      cancel: () => undefined,
-      end: () => undefined,
-    }),
+    startThread: inProcessThread((pass) => (isHolding ? held.push(pass) : queueMicrotask(pass))),
     after: timers.after,
     fault: (text) => {
       throw new Error(text);

@@ -56,7 +56,7 @@ describe('completion', () => {
   });
 
   it.each([
-    ['selector', [{ filterText: ' ', textEdit: { newText: '' } }]],
+    ['selector', [{ filterText: ' ', textEdit: { newText: '    app: s' } }]],
     ['other', []],
   ])("keeps the file's words out of a changed selector only: %s", async (field, items) => {
     const { desk, parts } = setUp();
@@ -86,7 +86,7 @@ describe('completion', () => {
     expect(await labels(2, 8, false)).toEqual(['true', 'false']);
     expect(await labels(3, 0, true)).toEqual([]);
     expect(await labels(2, 8, true)).toEqual([]);
-    expect(await labels(1, 11, true)).toEqual(['web']);
+    expect(await labels(1, 11, true)).toEqual(['(new value)', 'web']);
   });
 
   it('waits for the names of custom resources', async () => {

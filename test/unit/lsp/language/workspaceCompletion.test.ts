@@ -47,7 +47,7 @@ async function completeAt(
   );
   expect(all.map(({ sortText }) => sortText)).toEqual(all.map((it) => it.sortText).sort());
   const items = all.filter(
-    ({ detail }) => detail !== 'as typed' && detail !== "this object's name",
+    ({ label, detail }) => ![label, detail].includes('as typed') && detail !== "this object's name",
   );
   return {
     isIncomplete,
@@ -511,7 +511,7 @@ describe('the first item, which Enter accepts', () => {
 });
 
 /** No typed text matches it, so the editor shows no list. */
-const HIDDEN_ROW = { detail: 'as typed', filterText: ' ' };
+const HIDDEN_ROW = { label: 'as typed', filterText: ' ' };
 
 describe('Enter in an expression or a topologyKey', () => {
   const pod = (spec: string): string => `${head('v1', 'Pod')}  ${spec}\n`;
@@ -617,13 +617,15 @@ describe('Enter in a value', () => {
     expect(first?.detail).toBe('Deployment web, c.yaml');
   });
 
-  it("keeps the file's words out of a selector, but not out of other labels", async () => {
+  it("keeps the file's words out of selectors and labels", async () => {
     expect((await completeAt(service(' {app: green|}'))).first).toMatchObject(HIDDEN_ROW);
     const field = '{nodeSelectorTerms: [{matchFields: [{key: metadata.name, values: [n|]}]}]}';
     const volume = `${head('v1', 'PersistentVolume')}  nodeAffinity: {required: ${field}}\n`;
-    expect((await completeAt(volume)).first?.label).toBe('n');
-    expect((await completeAt(service(' {tier: |}'))).first).toBeUndefined();
-    expect((await completeAt(head('v1', 'Pod', 'labels: {app: green|}'))).first).toBeUndefined();
+    expect((await completeAt(volume)).first).toMatchObject(HIDDEN_ROW);
+    expect((await completeAt(service(' {tier: |}'))).first).toMatchObject(HIDDEN_ROW);
+    expect((await completeAt(head('v1', 'Pod', 'labels: {app: green|}'))).first).toMatchObject(
+      HIDDEN_ROW,
+    );
   });
 
   it.each([

@@ -70,9 +70,16 @@ interface Wanted {
 /** Normalizes a text for matching: in lower case, and without the quotes around a key prefix. */
 const comparable = (text: string): string => withoutQuotes(text).toLowerCase();
 
+/** Whether the text is the suggestion's value, or another name for it. */
+const isNamed = ({ value, aliases = [] }: Suggestion, text: string): boolean =>
+  value === text || (text !== '' && aliases.includes(text.toLowerCase()));
+
+/** The suggestions that fit the text: the one that it names, then those that begin with it. */
 function matching(all: readonly Suggestion[], filter: string): Suggestion[] {
   const placeIn = ({ value }: Suggestion): number => comparable(value).indexOf(comparable(filter));
-  return [...all.filter((each) => placeIn(each) === 0), ...all.filter((each) => placeIn(each) > 0)];
+  const named = all.filter((each) => isNamed(each, filter));
+  const begun = all.filter((each) => placeIn(each) === 0);
+  return [...new Set([...named, ...begun, ...all.filter((each) => placeIn(each) > 0)])];
 }
 
 /** The index of the highlighted suggestion; -1 if there is none. */
@@ -89,9 +96,7 @@ function activeIndex({ chosen, ahead, isStale }: Wanted, shown: readonly Suggest
 /** What Tab accepts if nothing is chosen: the first that continues the text, unless that is complete. */
 function bestMatch(wanted: Wanted, offered: readonly Suggestion[]): Suggestion | undefined {
   const { filter, head, isStale } = wanted;
-  const isComplete = offered.some(
-    ({ value, aliases }) => value === filter || aliases?.includes(filter.toLowerCase()),
-  );
+  const isComplete = offered.some((each) => isNamed(each, filter));
   if (comparable(head) === '' || isStale || isComplete) return undefined;
   return offered.find(({ value }) => comparable(value).startsWith(comparable(head)));
 }
@@ -236,6 +241,8 @@ export function Combobox(props: ComboboxProps): VNode {
           aria-busy={isReading || undefined}
           hidden={!isOpen && !isReading && !note}
 
+          // Chromium would stop at a list that scrolls, on the way to the next field.
+          tabIndex={-1}
           // The input keeps the focus while an option is pressed.
           onPointerDown={(event) => event.preventDefault()}
         >

@@ -336,6 +336,7 @@ export class CompletionFinder {
     target: SelectorTarget,
   ): void {
     const plain = mapped && this.textAtCursor(mapped);
+    this.besideTemplate(mapped, target);
     if (mapped === undefined || plain === undefined) return;
 
     const cursorAt = kind === 'label' ? labelCursorAt : fieldCursorAt;
@@ -355,6 +356,7 @@ export class CompletionFinder {
   private complete(node: YamlNode | undefined, { isKey, layout, ...wanted }: Completion): void {
     const mapped = this.tree.mappedText(node);
     const plain = mapped && this.textAtCursor(mapped);
+    if (wanted.kind === 'labelValue') this.besideTemplate(mapped, wanted.target);
     if (mapped === undefined || plain === undefined) return;
 
     // After a key's colon comes Enter, which would accept the first item.
@@ -375,6 +377,16 @@ export class CompletionFinder {
       typed: plain.text.slice(0, plain.cursor),
       encoding: mapped.encoding ?? 'word',
     };
+  }
+
+  /** A value that a template partly writes gets no choices, which keeps the file's words out of it. */
+  private besideTemplate(mapped: MappedText | undefined, target: SelectorTarget): void {
+    if (!mapped?.text.includes(CURSOR_MARK)) return;
+    if (!this.tree.overlapsTemplate(documentSpan(mapped))) return;
+
+    const nothing = { typed: '', key: '', alreadyUsed: [], choices: [] };
+    const span = { start: this.at, end: this.at };
+    this.found ??= { ...nothing, kind: 'choice', span, target, encoding: 'word' };
   }
 
   /**

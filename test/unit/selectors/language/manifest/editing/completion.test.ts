@@ -76,11 +76,15 @@ describe('completion context in a selector', () => {
     '    matchLabels:\n      app: web # a|bc\n',
     '    matchLabels:\n      app: web\n        |\n',
     '    matchLabels:\n      app: {{ .V|alues }}\n',
-    '    matchLabels:\n      app: x-{{ .Values }}-|\n',
     '    matchExpressions:\n    - |\n',
     '    matchExpressions:\n    - ke|y: a\n',
   ])('returns no context at %j', (lines) => {
     expect(spot(policy(lines))).toBeUndefined();
+  });
+
+  it('has no choices in a value that a template partly writes', () => {
+    const lines = '    matchLabels:\n      app: x-{{ .Values }}-|\n';
+    expect(spot(policy(lines))).toEqual(['choice', '', '', '']);
   });
 
   it('returns the target, the entries in use, the choices and the quoting style', () => {

@@ -1,0 +1,3 @@
+import type { Matcher } from './rows.mjs';
+
+export const match: Matcher;
