@@ -5,6 +5,7 @@ import { typographic, TYPOGRAPHIC } from '#common/input/typography';
 import type { Span } from '#engine/kube/selectors/index';
 import type { CodeAction } from '../diagnostics';
 import { lineStart } from '#common/sourceText/lines';
+import { ADD_SPACE, addSpaceFix } from './missingSpace';
 
 export interface SyntaxFault {
   readonly message: string;
@@ -124,7 +125,14 @@ function explainLine(text: string, error: YAMLError): SyntaxFault | undefined {
     return { message: 'Remove this Markdown fence.', span: { start: position, end: position + 3 } };
   }
 
-  if (message.startsWith('Implicit map keys need')) {
+  const lacksColon = message.startsWith('Implicit map keys need');
+  if (lacksColon || code === 'MULTILINE_IMPLICIT_KEY') {
+    const span = wordAt(text, position);
+    const fixes = addSpaceFix(text, span);
+    if (fixes.length > 0) return { message: ADD_SPACE, span, fixes };
+  }
+
+  if (lacksColon) {
     return { message: 'Add a colon after this key.', span: wordAt(text, position) };
   }
 

@@ -225,7 +225,8 @@ export class FieldChecker {
   }
 
   private parseMap(field: ManifestSelectorField): ParsedSelector {
-    const rules = this.labelRules(field, field.rule.options.goType);
+    const isOfService = this.object.resource === 'services';
+    const rules = { ...this.labelRules(field, field.rule.options.goType), isOfService };
     const read = parseLabels(this.tree, field.value, rules, this.collector);
     const { labels } = read;
     reportDeprecatedLabels(this.collector, field, labels);

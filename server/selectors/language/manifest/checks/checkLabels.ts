@@ -12,7 +12,9 @@ import {
   type YamlTree,
   type YamlValue,
 } from '../../yaml/yamlTree';
-import { checkType } from './checkType';
+import { addSpaceFix } from '../../yaml/missingSpace';
+import { moveLabelsFix } from '../editing/shapeFixes';
+import { checkType, mapForStringText } from './checkType';
 import type { DiagnosticCollector } from '../diagnosticCollector';
 import { reportRepeatedKey } from './repeatedKeys';
 import {
@@ -76,6 +78,7 @@ export interface LabelRules {
   readonly isUnchecked: boolean;
   /** The map selects objects; otherwise they get its labels. */
   readonly isSelector: boolean;
+  readonly isOfService?: boolean;
   /** The field's name in upstream's errors. */
   readonly path: string;
   /** The name in Go's decoder, such as `ObjectMeta.metadata.labels`; undefined if unknown. */
@@ -110,7 +113,7 @@ export function parseLabels(
   const unread = new Map<string, YamlEntry>();
   let areKeysKnown = isCertain;
   for (const entry of tree.entries(value)) {
-    const { key, label } = new LabelParser(tree, entry, rules, collector).parse();
+    const { key, label } = new LabelParser(tree, value, entry, rules, collector).parse();
     reportRepeatedKey(collector, labels.get(key ?? '')?.entry, entry);
     reportBareKey(collector, value, entry);
     if (key === undefined) areKeysKnown = false;
@@ -143,7 +146,7 @@ function reportBareKey(
 
   const message =
     'Without a colon and a space, this is a key without a value, which kubectl apply drops.';
-  collector?.add(keySpan, 'read-as-other', message);
+  collector?.add(keySpan, 'read-as-other', message, addSpaceFix(collector.tree.text, keySpan));
 }
 
 class LabelParser {
@@ -151,6 +154,7 @@ class LabelParser {
 
   constructor(
     private readonly tree: YamlTree,
+    private readonly map: YamlValue,
     private readonly entry: YamlEntry,
     private readonly rules: LabelRules,
     private readonly collector: DiagnosticCollector | undefined,
@@ -201,9 +205,20 @@ class LabelParser {
   }
 
   private checkType(): void {
-    const { entry, rules, collector } = this;
+    const { tree, entry, rules, collector } = this;
+    if (collector === undefined) return;
+
+    const isWrapped = entry.key.value === 'matchLabels' && isMap(entry.node);
+    if (isWrapped) {
+      const owner = rules.isOfService === true ? 'A Service' : 'This field';
+      const advice = `${owner} takes the labels directly, without matchLabels.`;
+      const fixes = moveLabelsFix(tree, this.map, entry);
+      collector.add(entry.keySpan, 'not-a-string', mapForStringText(rules.goField), fixes, advice);
+      return;
+    }
+
     const expected = { type: 'string', goField: rules.goField, goType: 'string' } as const;
-    if (collector !== undefined) checkType(collector, entry, entry.keySpan, expected);
+    checkType(collector, entry, entry.keySpan, expected);
   }
 
   /** Returns the value as a string, or reports its type and returns undefined. */

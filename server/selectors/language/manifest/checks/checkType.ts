@@ -1,10 +1,19 @@
 /** Reports values of another type than Kubernetes' decoder expects, such as a string in place of a map. */
-import { isMap, isSeq } from 'yaml';
+import { isMap, isScalar, isSeq } from 'yaml';
 import type { Span } from '#engine/kube/selectors/index';
-import { scalarValue, stringValue, type YamlNode, type YamlValue } from '../../yaml/yamlTree';
+import type { CodeAction } from '../../diagnostics';
+import { ADD_SPACE } from '../../yaml/missingSpace';
+import {
+  scalarValue,
+  stringValue,
+  type YamlNode,
+  type YamlTree,
+  type YamlValue,
+} from '../../yaml/yamlTree';
 import type { DiagnosticCollector } from '../diagnosticCollector';
 import { hasPlaceholder } from '../../yaml/templates';
 import { wrongTypeText, quoteFix } from '../editing/scalarFixes';
+import { listFix, mapFix } from '../editing/shapeFixes';
 
 export type ValueType = 'map' | 'list' | 'string';
 
@@ -34,8 +43,21 @@ export function checkType(
 
   const at = tree.text.slice(span.start, span.end).includes('\n') ? anchor : span;
   const code = expected.type === 'string' ? 'not-a-string' : 'request';
-  collector.add(at, code, typeMessage(actual, expected), [], colonAdvice(value, expected));
+  const fixes = typeFixes(tree, value, expected);
+  collector.add(at, code, typeMessage(actual, expected), fixes, colonAdvice(value, expected));
   return false;
+}
+
+function typeFixes(tree: YamlTree, value: YamlValue, expected: ExpectedType): CodeAction[] {
+  if (!isScalar(value.node)) return [];
+  if (expected.type === 'map') return mapFix(tree, value);
+  return expected.goType === '[]string' ? listFix(tree, value) : [];
+}
+
+/** The message for a map in place of a label's value. */
+export function mapForStringText(goField: string | undefined): string {
+  const expected = { type: 'string', goField, goType: 'string' } as const;
+  return typeMessage({ type: 'map', json: 'object' }, expected);
 }
 
 /** The text of a scalar; empty for null, undefined if unknown. Reports numbers and booleans. */
@@ -61,9 +83,7 @@ function colonAdvice(value: YamlValue, { type }: ExpectedType): string | undefin
   const next = /^[\w./-]+:([^ /])/.exec(stringValue(value) ?? '')?.[1];
   if (type !== 'map' || next === undefined) return undefined;
 
-  return next === '\u00a0'
-    ? 'Replace the no-break space with a plain space.'
-    : 'Add a space after the colon.';
+  return next === '\u00a0' ? 'Replace the no-break space with a plain space.' : ADD_SPACE;
 }
 
 interface ActualType {

@@ -73,7 +73,7 @@ describe('a label whose value is not a string', () => {
     `json: cannot unmarshal ${type} into Go struct field ServiceSpec.spec.selector of type string`;
 
   it.each([
-    ['{matchLabels: {app: web}}', '{app: web}', 'object'],
+    ['{matchLabels: {app: web}}', 'matchLabels', 'object'],
     ['{app: [web]}', '[web]', 'array'],
   ])('is reported in %s', (selector, key, type) => {
     const [[code, at, message] = []] = found(service(selector));
