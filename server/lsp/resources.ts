@@ -65,7 +65,9 @@ const toEntries = (
   connection: OpenConnection,
   { stored, others }: ResourceNames,
 ): ResourceEntry[] => [
-  ...BUILT_IN.map((resource) => builtInEntry(resource, stored.has(qualifiedName(resource)))),
+  ...BUILT_IN.map((resource) => builtInEntry(resource, stored.has(qualifiedName(resource)))).filter(
+    ({ name }) => !connection.source.unservedBuiltIns?.has(name),
+  ),
   ...[...others.keys()].map((name) => customEntry(connection, name)),
 ];
 

@@ -7,6 +7,7 @@ import type { DocumentSelector } from '#selectors/language/stored/storedLabels';
 import type { KnownCustomResource } from '#selectors/language/query/options';
 import type { ListPage } from '#engine/lists/pages';
 import type { PreparedList } from '#engine/lists/prepare';
+import { plainRequest } from '#engine/lists/request';
 import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
 import {
   isCachedByDefault,
@@ -176,6 +177,18 @@ export class ConnectionIndexes {
     const { clock, definitionNamesReadAt } = this.connection;
     if (clock.monotonic() - definitionNamesReadAt < this.maxAgeMs) return undefined;
     return this.job(DEFINITIONS, (signal) => this.readDefinitions(signal));
+  }
+
+  /** The read of a custom resource's definition. Only once, since the user may not be allowed to read it. */
+  definitionJob({ name, word }: IndexTarget): Job | undefined {
+    const { connection } = this;
+    const id = `definition of ${name}`;
+    if (this.done.has(id) || knownTarget(word, connection).kind !== 'custom') return undefined;
+
+    return this.job(id, async (signal) => {
+      const options = { signal, notice: (): undefined => undefined, needsColumns: true };
+      await connection.automatic.prepare(plainRequest(name, '', 0n), options);
+    });
   }
 
   /** Like `definitionsJob`, if the document calls for it. */

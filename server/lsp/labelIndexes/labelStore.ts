@@ -182,6 +182,21 @@ export class LabelStore implements StoredLabels {
     return this.customResources;
   }
 
+  async whenDefinition(
+    resource: string,
+    signal: AbortSignal,
+    withinMs: number,
+  ): Promise<readonly KnownCustomResource[]> {
+    const { held, target } = await this.findWhenReady(resource, '', signal, withinMs);
+    const job = target && held.definitionJob(target);
+    if (job !== undefined) await this.queue.wait(job, signal, withinMs);
+    return this.customResources;
+  }
+
+  get unservedBuiltIns(): ReadonlySet<string> | undefined {
+    return this.connection?.source.unservedBuiltIns;
+  }
+
   /** Undefined unless it may be read from. */
   get connection(): OpenConnection | undefined {
     return this.allowed().connection;

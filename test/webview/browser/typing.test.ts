@@ -140,6 +140,52 @@ describe.skipIf(noBrowser)('while the user types', () => {
     expect(asked()).toEqual([2, 2]);
   });
 
+  describe('a resource and Tab', () => {
+    /** So many begin with `po` that their list scrolls. */
+    const many = Array.from({ length: 40 }, (_, i) => ({
+      name: `policies.g${i}.example.com`,
+      kind: '',
+      namespaced: true,
+      stored: true,
+    }));
+    const shortNames: Record<string, string[]> = { pods: ['po'], configmaps: ['cm'] };
+    const resources = [
+      ...many,
+      ...data.resources.map((each) => ({ ...each, shortNames: shortNames[each.name] ?? [] })),
+    ];
+
+    async function typeResource(text: string, first: string): Promise<void> {
+      await open();
+      panel.host.handlers.resources = () => Promise.resolve(resources);
+      await box('resource').focus();
+      await panel.page.keyboard.press('Control+A');
+      await panel.page.keyboard.type(text);
+      const options = panel.page.getByRole('option');
+      await expect.poll(() => options.first().textContent()).toMatch(new RegExp(`^${first}`));
+    }
+
+    it.each([
+      ['po', 'pods'],
+      ['cm', 'configmaps'],
+      ['deployments', 'deployments.apps'],
+    ])('offers the resource of %s first, and goes on to the next fields', async (text, first) => {
+      await typeResource(text, first);
+      await panel.page.keyboard.press('Tab');
+      await panel.page.keyboard.type('shop');
+      await panel.page.keyboard.press('Tab');
+      await panel.page.keyboard.type('app=api\n');
+      await expect
+        .poll(() => panel.host.called('list').at(-1))
+        .toMatchObject({ query: { resource: text, namespace: 'shop', labelSelector: 'app=api' } });
+    });
+
+    it('accepts the marked suggestion of a half-typed name', async () => {
+      await typeResource('depl', 'deployments.apps');
+      await panel.page.keyboard.press('Tab');
+      expect(await box('resource').inputValue()).toBe('deployments.apps');
+    });
+  });
+
   it('applies arrow keys that were pressed before the suggestions arrived', async () => {
     await open();
     let answer: () => void = () => undefined;

@@ -13,6 +13,7 @@ import {
 } from '#engine/kube/selectors/index';
 import type { Edit } from '#common/sourceText/span';
 import type { CompletionContext, CompletionChoice } from '../model';
+import type { KnownCustomResource } from '../query/options';
 import { fieldValues, builtInSelectableFields } from '../selectors/selectableFields';
 import { encodeText } from '#common/sourceText/encodeText';
 import { matchShareText } from './countText';
@@ -49,8 +50,13 @@ export interface StoredNames {
   /** The index for the resource and namespace at the cursor. */
   readonly index: LabelIndex | undefined;
   readonly namespaces: readonly string[];
-  /** As `PLURAL.GROUP`. */
-  readonly customResources: readonly string[];
+  readonly customResources: readonly KnownCustomResource[];
+  /** The built-in resources that the cluster lacks, as `PLURAL.GROUP`. */
+  readonly unservedBuiltIns?: ReadonlySet<string> | undefined;
+  /** The fields that the definition of the custom resource at the cursor makes selectable. */
+  readonly customFields?: readonly string[] | undefined;
+  /** The Nodes, if their labels were read already. */
+  readonly nodes?: LabelIndex | undefined;
 }
 
 /** Longer lists are not read; typing on narrows them. */
@@ -84,15 +90,15 @@ function findCandidates(context: CompletionContext, known: StoredNames, most: nu
     case 'labelValue':
       return valueCandidates((among) => index?.labelValues(key, among), context, index, most);
     case 'fieldValue':
-      return fieldValueCandidates(context, index, most);
+      return fieldValueCandidates(context, known, most);
     case 'fieldName':
-      return among(fieldCandidates(context, index));
+      return among(fieldCandidates(context, index, known.customFields));
     case 'labelOperator':
       return among(choices.length > 0 ? choices : LABEL_OPERATORS);
     case 'fieldOperator':
       return among(choices.length > 0 ? choices : FIELD_OPERATORS);
     case 'resource':
-      return among(resourceCandidates(known.customResources));
+      return among(resourceCandidates(known));
     case 'namespace':
       return among(known.namespaces.map((text) => ({ text, detail: '' })));
     default:
@@ -157,10 +163,10 @@ export function sampleNote(
   return `Only a sample was read${advice}`;
 }
 
-/** Stored values first, then the other values that Kubernetes defines. */
+/** Stored values first, then the other values that Kubernetes defines, or the names of Nodes. */
 function fieldValueCandidates(
   context: CompletionContext,
-  index: LabelIndex | undefined,
+  { index, nodes }: StoredNames,
   most: number,
 ): Candidates {
   const { key, typed, target } = context;
@@ -171,12 +177,14 @@ function fieldValueCandidates(
   const [values, known] = [valuesOf(), valueCandidates(valuesOf, context, index, most)];
   const field = indexed ?? internalFieldName(key, target.resource, undefined);
   const detail = index === undefined || indexed === undefined ? '' : matchShareText(0, index);
-  const fixed = fieldValues(target.resource ?? '', field ?? '')
+  const nodeNames = field === 'spec.nodeName' ? nodes?.fieldValues('metadata.name')?.all : [];
+  const fixed = [...fieldValues(target.resource ?? '', field ?? ''), ...(nodeNames ?? [])]
     .filter((text) => (values?.indexOf(text) ?? -1) < 0)
     .map((text) => ({ text, detail }));
+  const others = filterCandidates(fixed, typed, most);
   return {
-    candidates: [...known.candidates, ...filterCandidates(fixed, typed, most).candidates],
-    more: known.more,
+    candidates: [...known.candidates, ...others.candidates],
+    more: known.more || others.more,
   };
 }
 
@@ -292,9 +300,10 @@ export function storedCandidates(
   return { candidates: found.map(({ text, count }) => ({ text, detail: shareOf(count) })), more };
 }
 
-/** Built-in resources as kubectl names them, then custom ones. */
-export function resourceCandidates(custom: readonly string[]): StoredCandidate[] {
-  const builtIn = BUILT_IN.map((resource): StoredCandidate => {
+/** The cluster's built-in resources as kubectl names them, then custom ones. */
+function resourceCandidates({ customResources, unservedBuiltIns }: StoredNames): StoredCandidate[] {
+  const served = BUILT_IN.filter((resource) => !unservedBuiltIns?.has(qualifiedName(resource)));
+  const builtIn = served.map((resource): StoredCandidate => {
     const { kind, group, versions, shortNames, singular } = resource;
     const version = versions[0] ?? '';
     const detail = `${kind}, ${group === '' ? version : `${group}/${version}`}`;
@@ -302,16 +311,21 @@ export function resourceCandidates(custom: readonly string[]): StoredCandidate[]
     return { text: displayName(resource), detail, aliases };
   });
   const known = new Set(builtIn.map(({ text }) => text));
-  const others = [...new Set(custom)].filter((name) => !known.has(name));
-  return [...builtIn, ...others.map((text) => ({ text, detail: 'custom resource' }))];
+  const custom = customResources.map(({ group, plural, otherNames }) => ({
+    text: qualifiedName({ group, resource: plural }),
+    detail: 'custom resource',
+    aliases: otherNames,
+  }));
+  return [...builtIn, ...custom.filter(({ text }) => !known.has(text))];
 }
 
 /** Fields that the resource can be selected by, as they are written. */
 export function fieldCandidates(
   context: CompletionContext,
   index: LabelIndex | undefined,
+  customFields?: readonly string[],
 ): StoredCandidate[] {
-  return writtenFields(context, index).map((text) => {
+  return (customFields ?? writtenFields(context, index)).map((text) => {
     const values = storedFieldValues(text, context, index);
     return { text, detail: values ? valuesText(values, index?.isExact === true) : '' };
   });

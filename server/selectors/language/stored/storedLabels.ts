@@ -70,6 +70,14 @@ export interface StoredLabels {
     signal: AbortSignal,
     withinMs: number,
   ): Promise<readonly KnownCustomResource[]>;
+  /** Like `whenCustomResources`, after reading this resource's definition if it is a custom one. */
+  whenDefinition(
+    resource: string,
+    signal: AbortSignal,
+    withinMs: number,
+  ): Promise<readonly KnownCustomResource[]>;
+  /** The built-in resources that an API server lacks, as far as `whenCustomResources` has shown. */
+  readonly unservedBuiltIns: ReadonlySet<string> | undefined;
   /** Keys that were read for all this over the open connection. */
   readonly keysRead: number;
   /** Called after something became known, failed or was dropped. Call the result to stop. */

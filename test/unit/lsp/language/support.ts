@@ -129,6 +129,8 @@ export const nothingStored: StoredLabels = {
   whenNamespaces: () => Promise.resolve(undefined),
   customResources: [],
   whenCustomResources: () => Promise.resolve([]),
+  whenDefinition: () => Promise.resolve([]),
+  unservedBuiltIns: undefined,
   keysRead: 0,
   onChanged: () => () => undefined,
 };

@@ -151,7 +151,7 @@ const resourcesOf = ({ resources, resourcesSoFar }: PanelState): Suggestion[] =>
     .toSorted((a, b) => Number(b.stored) - Number(a.stored))
     .map(({ name, kind, shortNames = [], stored }) => ({
       value: name,
-      aliases: [...shortNames, kind.toLowerCase()],
+      aliases: [...shortNames, kind.toLowerCase(), name.replace(/\..*/, '')],
       detail: stored ? `${kind} · stored` : kind,
     }));
 

@@ -202,12 +202,12 @@ describe('other completions', () => {
       'deployments',
       'Deployment, apps/v1',
     ]);
-    expect(
-      offered(
-        { kind: 'resource', typed: 'wid' },
-        known({ customResources: ['widgets.example.com'] }),
-      ),
-    ).toEqual([['widgets.example.com', 'custom resource']]);
+    const widgets = { group: 'example.com', plural: 'widgets', otherNames: ['wg'] };
+    const customResources = [{ ...widgets, namespaced: true, selectablePaths: [] }];
+    for (const typed of ['wid', 'wg']) {
+      const [first] = offered({ kind: 'resource', typed }, known({ customResources }));
+      expect(first).toEqual(['widgets.example.com', 'custom resource']);
+    }
     const events = offered({ kind: 'resource', typed: 'events' }).map(([text]) => text);
     expect(events.slice(0, 2)).toEqual(['events', 'events.events.k8s.io']);
   });

@@ -1,0 +1,156 @@
+/** The referee for typing, with real keys: Enter changes no valid line, and accepted offers run. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+import { findResource } from '#engine/kube/resources/resources';
+import { etcdMissing } from '#test/etcd/etcdServer';
+import { requireOrSkip } from '#test/requireOrSkip';
+import { APPS, FILE_KINDS, NAMESPACE, validLines, type TypedLine } from '#test/vscode/typedLines';
+import { findKubernetes } from '../cluster/programs.mjs';
+import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { ListPanel } from './support/panel';
+import { startTeamCluster, type TeamCluster } from './support/teamCluster';
+import { retry } from './support/waiting';
+import type { Workbench } from './support/workbench';
+
+const LINES_PER_KIND = 5;
+
+/** In milliseconds. Some offers appear only if the server answers between two keys, others only if not. */
+const PACES = [
+  { key: 0, beforeEnter: 0 },
+  { key: 0, beforeEnter: 700 },
+  { key: 120, beforeEnter: 700 },
+] as const;
+
+const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
+
+/** Draws lines of each kind of file. Each line gets a file of its own. */
+function drawLines(round: number) {
+  const lines = Object.keys(FILE_KINDS).flatMap((kind) => {
+    const all = validLines().filter((each) => each.kind === kind);
+    const some = fc.subarray(all, { minLength: LINES_PER_KIND, maxLength: LINES_PER_KIND });
+    return fc.sample(some, { numRuns: 1, seed: 2 * seed + round }).flat();
+  });
+  return lines.map((each, i) => ({
+    ...each,
+    name: FILE_KINDS[each.kind].name.replace(/\ba\./, `line-${round}-${i}.`),
+    pace: PACES[i % PACES.length]!,
+  }));
+}
+
+const [OFFLINE, CONNECTED] = [drawLines(0), drawLines(1)];
+const files = {
+  ...Object.fromEntries([...OFFLINE, ...CONNECTED].map(({ name, above }) => [name, above])),
+  'chart/Chart.yaml': 'apiVersion: v2\nname: a\nversion: 1.0.0\n',
+  'offers.etcdlist': '',
+};
+
+async function openAtEnd(code: Workbench, name: string): Promise<void> {
+  await code.openFile(name);
+  await code.page.locator('.editor-instance .view-lines').click();
+  await code.page.keyboard.press('Control+End');
+}
+
+/** Saves the open file, and returns its text once that is no longer `before`. */
+async function save(code: Workbench, name: string, before: string): Promise<string> {
+  const saved = (): string => readFileSync(join(code.folder.path, name), 'utf8');
+  await code.page.keyboard.press('Control+S');
+  await expect.poll(saved).toSatisfy((text) => text !== before && text !== '');
+  return saved();
+}
+
+async function expectKept(
+  code: Workbench,
+  { name, above, line, pace }: TypedLine & (typeof OFFLINE)[number],
+): Promise<void> {
+  const { keyboard } = code.page;
+  await openAtEnd(code, name);
+  const lastWord = line.lastIndexOf(' ');
+  await keyboard.type(line.slice(0, lastWord));
+  await keyboard.type(line.slice(lastWord), { delay: pace.key });
+  // The pause is the user's. The line must stay as typed after any pause.
+  await keyboard.press('Shift', { delay: pace.beforeEnter });
+  await keyboard.press('Enter');
+  expect((await save(code, name, above)).trimEnd()).toBe(above + line);
+}
+
+const missing =
+  requireOrSkip('Kubernetes', findKubernetes(), 'see test/README.md') || etcdMissing('3.7');
+
+describe.skipIf(missing)('typing', () => {
+  const stops: (() => Promise<void> | void)[] = [];
+  let cluster: TeamCluster;
+  const prepare = async () => {
+    const apps = Object.fromEntries(APPS.map((app) => [app, 1]));
+    const team = { name: NAMESPACE, apps, mayRead: ['pods'] };
+    cluster = await startTeamCluster(findKubernetes()!, [team], stops);
+    return {};
+  };
+  afterAll(async () => {
+    for (const stop of stops) await stop();
+  });
+
+  const options = { name: 'typing', newProfile: true, prepare, files } as const;
+  describeVSCode([newestVSCode], options, (workbench) => {
+    const suggestions = () => workbench().page.locator('.suggest-widget .label-name:visible');
+
+    /** Types a query into the emptied file, and opens the list until it begins with this row. */
+    async function offer(query: string, first: string): Promise<void> {
+      const { keyboard } = workbench().page;
+      await keyboard.press('Escape');
+      await keyboard.press('Control+A');
+      await keyboard.type(query);
+      await retry(`${first} as the first suggestion`, async (brief) => {
+        await keyboard.press('Escape');
+        await keyboard.press('Control+Space');
+        await suggestions().first().waitFor(brief);
+        return (await suggestions().first().innerText()) === first;
+      });
+    }
+
+    it.each(OFFLINE)('keeps $line in $name', (each) => expectKept(workbench(), each));
+
+    it('connects to a context', async () => {
+      const code = workbench();
+      const folder = join(code.server.address.home, '.kube');
+      mkdirSync(folder);
+      const kubeconfig = { ...cluster.kubeconfig, 'current-context': NAMESPACE };
+      writeFileSync(join(folder, 'config'), JSON.stringify(kubeconfig));
+      const panel = await ListPanel.open(code);
+      await panel.button(`Connect to ${NAMESPACE}`).first().click();
+      await panel.button('List Pods').waitFor();
+      await code.palette('View: Close All Editors');
+      expect(await code.statusBarItem(new RegExp(NAMESPACE)).count()).toBe(1);
+    });
+
+    it.each(CONNECTED)('keeps $line in $name, connected', (each) => expectKept(workbench(), each));
+
+    it('accepts the best offer of a query file with Tab', async () => {
+      const code = workbench();
+      await openAtEnd(code, 'offers.etcdlist');
+      let saved = '';
+      for (const [query, first, wanted] of [
+        ['kubectl get cm', 'configmaps', 'kubectl get configmaps'],
+        ['kubectl get ns', 'namespaces', 'kubectl get namespaces'],
+        ['kubectl get po -l app=ca', 'cart', 'kubectl get po -l app=cart'],
+      ] as const) {
+        await offer(query, first);
+        await code.page.keyboard.press('Tab');
+        saved = await save(code, 'offers.etcdlist', saved);
+        expect(saved).toBe(wanted);
+      }
+    });
+
+    it('offers only resources that the API server lists', async () => {
+      await offer('kubectl get pod', 'pods');
+      const names = await suggestions().allInnerTexts();
+      expect(names).toContain('poddisruptionbudgets');
+      for (const name of names) {
+        const { group, versions, resource } = findResource(name)!.resource;
+        const path = `${group === '' ? '/api' : `/apis/${group}`}/${versions[0]}/${resource}`;
+        await expect(cluster.names(path), name).resolves.toBeInstanceOf(Array);
+      }
+    });
+  });
+});
