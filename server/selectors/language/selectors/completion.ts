@@ -50,10 +50,7 @@ export function labelCursorAt(text: string, at: number): SelectorCursor | undefi
   let state = START;
   for (const token of tokens) {
     const { start, end } = token.span;
-
-    // After a key, `!` can only begin `!=`.
-    const isHalfOperator = token.kind === 'DoesNotExist' && state.expected === 'operator';
-    const isTouched = (isWord(token) || isHalfOperator) && start <= at && at <= end;
+    const isTouched = isWord(token) && start <= at && at <= end;
     if (isTouched || at <= start || token.kind === 'EndOfString') {
       return cursorOf(text, at, isTouched ? token.span : { start: at, end: at }, state, tokens);
     }
@@ -74,6 +71,8 @@ function isWord({ kind }: LabelToken): boolean {
 function next(state: State, token: LabelToken): State {
   const { expected, key, items } = state;
   if (token.kind === 'Comma') return expected === 'item' ? state : START;
+
+  // After a key, `!` can only begin `!=`.
   if (token.kind === 'DoesNotExist' && expected === 'key') return START;
 
   switch (expected) {

@@ -165,7 +165,7 @@ it("leaves Enter and the file's words out of a query file, where Tab takes the b
   expect(settingFor('query', 'editor.wordBasedSuggestions')).toBe('off');
   const { offers, list } = await startEditor(false);
   expect((await offers('kubectl get deploym'))[0]).toBe('kubectl get deployments');
-  expect(await offers('kubectl get pods -l rare!')).toEqual(['kubectl get pods -l rare!=']);
+  expect(await offers('kubectl get pods -l rare!')).toEqual([]);
   // The editor's own filter would not find the resource of a short name.
   expect((await list('query', 'kubectl get c‸')).isIncomplete).toBe(true);
 });
