@@ -373,13 +373,19 @@ function wordInValue(
   );
   if (member?.text !== undefined) return valueWord(member.field, member.text);
 
-  const open = members.find(({ key, text }) => text === undefined && isBehind(source, key, offset));
-  return open && valueWord(open.field, verbatimText('', offset, 'yaml'));
+  for (const { field, key } of members.filter(({ text }) => text === undefined)) {
+    const typed = wordBehind(source, key, offset);
+    if (typed === undefined) continue;
+
+    return valueWord(field, verbatimText(typed, offset - typed.length, 'yaml'));
+  }
+
+  return undefined;
 }
 
-/** Whether nothing but a colon and blanks stands between a key and the offset. */
-function isBehind(source: string, key: Span, offset: number): boolean {
-  return offset > key.end && /^["']?[ \t]*:[ \t]+$/.test(source.slice(key.end, offset));
+/** What is typed between a key's colon and the offset, if that is nothing or one word, such as `tr`. */
+function wordBehind(source: string, key: Span, offset: number): string | undefined {
+  return /^["']?[ \t]*:[ \t]+(\w*)$/.exec(source.slice(key.end, offset))?.[1];
 }
 
 function valueWord({ name, type }: YamlQueryField, text: MappedText): WordAtCursor | undefined {
