@@ -11,7 +11,7 @@ import { audit, charts, editor, lint, start } from './fileCases';
 import { isOlder, measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
 import { serve } from './serveCases';
-import { context, json, lists, selectors, snapshots, yaml } from './serverCases';
+import { context, json, lists, search, selectors, snapshots, yaml } from './serverCases';
 import { watch } from './watchCase';
 import { workspace, WORKSPACE_HEAD } from './workspaceCases';
 
@@ -23,6 +23,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   json,
   yaml,
   context,
+  search,
   audit,
   snapshots,
   serve,

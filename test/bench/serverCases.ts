@@ -199,40 +199,70 @@ export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
   });
 }
 
-export async function* context(scale: number): AsyncGenerator<Case> {
+/** `cases` gets the flag that names the kubeconfig of an API server with these Pods. */
+async function* withApiServer(
+  pods: number,
+  cases: (kubeconfig: string) => readonly Case[],
+): AsyncGenerator<Case> {
   const certificates = makeCertificates();
-  const pods = Math.ceil(5000 * scale);
-  async function* cases({ url }: RunningEtcd): AsyncGenerator<Case> {
+  async function* served({ url }: RunningEtcd): AsyncGenerator<Case> {
     const binary = kubernetes('kube-apiserver');
     const server = await startApiServer({ binary, etcdUrl: url, certificates });
-    const kubeconfig = `--kubeconfig=${server.kubeconfig}`;
-    const kubectl = (name: string, ...args: string[]): Side => ({
-      name,
-      command: [kubernetes('kubectl'), kubeconfig, 'get', ...args],
-    });
     try {
-      yield {
-        name: `${thousands(pods)} Pods through a context`,
-        ours: etcdList(['get', 'pods', '-oname', '--context=test', kubeconfig], digests.name),
-        floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
-        peers: [{ ...kubectl('kubectl', 'pods', '-A', '-oname'), answer: digests.name }],
-      };
-      yield {
-        name: `${thousands(pods)} Pods through a context: kubectl's table`,
-        ours: etcdList(['get', 'pods', '-okubectl', '--context=test', kubeconfig], tableNames),
-        floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
-        peers: [{ ...kubectl('kubectl', 'pods', '-A'), answer: tableNames }],
-        since: '1.1.0',
-      };
+      yield* cases(`--kubeconfig=${server.kubeconfig}`);
     } finally {
       await server.stop();
     }
   }
   try {
-    yield* withPods(pods, cases, { tls: { certificates, mode: 'mutual' } });
+    yield* withPods(pods, served, { tls: { certificates, mode: 'mutual' } });
   } finally {
     certificates.remove();
   }
+}
+
+export function search(scale: number): AsyncGenerator<Case> {
+  const pods = Math.ceil(20_000 * scale);
+  const image = '/service-00000:1.4.0';
+  return withApiServer(pods, (kubeconfig) => {
+    const args = ['get', 'pods', '--contains', image, '-oname', '--context=test', kubeconfig];
+    const pipe = '"$0" "$1" get pods -A -o json | grep -F "$2"';
+    const command = ['sh', '-c', pipe, kubernetes('kubectl'), kubeconfig, image] as const;
+    return [
+      {
+        name: `search for an image in ${thousands(pods)} Pods through a context`,
+        ours: etcdList(args, countLines),
+        peers: [{ name: 'kubectl and grep', command }],
+        expected: `${Math.min(pods, 20)} Pods`,
+        since: '1.8.0',
+      },
+    ];
+  });
+}
+
+export function context(scale: number): AsyncGenerator<Case> {
+  const pods = Math.ceil(5000 * scale);
+  return withApiServer(pods, (kubeconfig) => {
+    const kubectl = (name: string, ...args: string[]): Side => ({
+      name,
+      command: [kubernetes('kubectl'), kubeconfig, 'get', ...args],
+    });
+    return [
+      {
+        name: `${thousands(pods)} Pods through a context`,
+        ours: etcdList(['get', 'pods', '-oname', '--context=test', kubeconfig], digests.name),
+        floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
+        peers: [{ ...kubectl('kubectl', 'pods', '-A', '-oname'), answer: digests.name }],
+      },
+      {
+        name: `${thousands(pods)} Pods through a context: kubectl's table`,
+        ours: etcdList(['get', 'pods', '-okubectl', '--context=test', kubeconfig], tableNames),
+        floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
+        peers: [{ ...kubectl('kubectl', 'pods', '-A'), answer: tableNames }],
+        since: '1.1.0',
+      },
+    ];
+  });
 }
 
 const BY_KUBECTL =

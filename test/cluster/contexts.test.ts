@@ -38,6 +38,26 @@ describe.skipIf(under === undefined)('--context', () => {
     return { flag: `--kubeconfig=${file}`, paths };
   }
 
+  it.each(['pods', 'books.press.example.com'])('measures the same %s as etcd has', async (name) => {
+    const counts = ({ stdout }: { stdout: string }): string[] =>
+      stdout.split('\n').map((line) => line.split(',', 3).join());
+    const served = counts(await run('usage', name, '--context=test', '-ocsv'));
+    const stored = counts(await etcdList(cluster, ['usage', name, '-ocsv']));
+    expect(served.toSorted()).toEqual(stored.toSorted());
+    expect(served.join()).toContain(`${name},press,`);
+  });
+
+  it('gives the same pages of a search as etcd, whose tokens fit both', async () => {
+    const search = ['get', 'pods', '-A', '--contains=rack-2', '--limit=3', '-oname'];
+    const tokenIn = (text: string): string => /--continue=\S+/.exec(text)?.[0] ?? '';
+    const served = await run(...search, '--context=test');
+    const stored = await etcdList(cluster, search);
+    expect(served.stdout).toBe(stored.stdout);
+    const next = await run(...search, '--context=test', tokenIn(stored.stderr));
+    expect(next.stdout).toBe((await etcdList(cluster, [...search, tokenIn(served.stderr)])).stdout);
+    expect(next.stdout).toMatch(/^pod\//);
+  });
+
   it('ranks the lists made between two scrapes', async () => {
     const listEvents = () => Promise.all([1, 2, 3, 4].map(() => api.get('/api/v1/events')));
     const isSample = (path: string) => path.startsWith('/debug/');

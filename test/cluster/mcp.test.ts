@@ -23,6 +23,16 @@ describe.skipIf(under === undefined)('mcp --kubeconfig', () => {
     expect(json['names']).toEqual(items.map(({ metadata }) => `namespace/${metadata.name}`));
   });
 
+  it('measures a resource, but not Secrets', async () => {
+    const { json } = await mcp.call('usage', { resource: 'pods', namespace: 'press' });
+    expect(json).toMatchObject({ sizesOf: 'json', resources: [{ resource: 'pods' }] });
+    const refusal = await mcp.call('usage', { resource: 'Secret' });
+    expect([refusal.isError, refusal.text]).toEqual([
+      true,
+      expect.stringContaining('only the user'),
+    ]);
+  });
+
   it.each([
     ['overview', { seconds: 1 }, 'API server ready'],
     ['usage', {}, '"resources":[{"resource":'],

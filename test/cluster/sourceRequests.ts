@@ -117,6 +117,7 @@ export const REQUESTS: readonly SourceRequest[] = [
   },
   lists('nodes --contains rack-1 -o name', 'rack-1'),
   lists('pods --contains rack-2 -l app -o name', 'pod/search-2'),
+  lists('books.press.example.com --contains press -o name', 'book.press.example.com/'),
   lists('secrets --contains not-secret -o name', 'no secrets with this text found'),
   {
     ...refuses('cs -o name', 'there is no resource "cs"'),

@@ -7,7 +7,7 @@ import { etcdMissing } from '#test/etcd/etcdServer';
 import { requireOrSkip } from '#test/requireOrSkip';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { pictures } from './support/explorer';
+import { expand, pictures, rowMenu } from './support/explorer';
 import { ListPanel } from './support/panel';
 import { startTeamCluster, WARNING, type Team, type TeamCluster } from './support/teamCluster';
 import { fill, until } from './support/waiting';
@@ -16,6 +16,7 @@ import type { Workbench } from './support/workbench';
 const mayRead = ['pods', 'events'];
 const apps = { api: 20, cart: 15, reports: 10, web: 15 };
 const TEAMS: readonly Team[] = [
+  { name: 'atlas', apps, mayRead: ['pods', 'configmaps'] },
   { name: 'empty', apps: {}, mayRead },
   { name: 'noisy', apps: {}, moreEvents: 1198, mayRead },
   { name: 'pods-only', apps, mayRead: ['pods'] },
@@ -159,6 +160,63 @@ kubectl get events --sort-by=.lastTimestamp
       await panel.follow('List Pods');
       await seePagesDouble(panel, 'pods-only');
       expect(workbench().panelErrors).toEqual([]);
+    });
+
+    const CONFIG_MAPS = '/api/v1/namespaces/atlas/configmaps';
+    const tile = (i: number, light: string) => ({
+      metadata: { name: `tile-${i}` },
+      data: { light, table: 'x'.repeat(700_000 + i) },
+    });
+
+    it('asks before a large search, finds the text, and watches it come and go', async () => {
+      const code = workbench();
+      for (let i = 10; i < 42; i++) {
+        await cluster.api.send('POST', CONFIG_MAPS, {}, tile(i, i % 10 === 5 ? 'amber' : 'green'));
+      }
+
+      const panel = await startOn('atlas');
+      await panel.ask({ resource: 'configmaps', contains: 'amber', limit: '2' });
+      await panel.untilEnded(async () => {
+        await panel.button('Run').click();
+        await code.page.getByText(/downloads up to 32 whole configmaps/).waitFor();
+        await code.page.getByRole('button', { name: 'Read everything' }).click();
+      });
+      await panel.footerSays(/^2 rows/);
+      await panel.totalsSay(/cannot search: it sent \d+ whole objects, and we kept 2\./);
+      await screens(code, '10 search with a limit');
+      await panel.follow('Next page');
+      await panel.footerSays(/^3 rows · complete/);
+
+      await panel.frame.getByRole('switch', { name: 'Watch' }).click();
+      await panel.footerSays(/watching/);
+      await cluster.api.send('PUT', `${CONFIG_MAPS}/tile-15`, {}, tile(15, 'red'));
+      await panel.footerSays(/^2 rows/);
+      await cluster.api.send('PUT', `${CONFIG_MAPS}/tile-40`, {}, tile(40, 'amber'));
+      await panel.row('tile-40').waitFor();
+      await panel.frame.getByRole('switch', { name: 'Watch' }).click();
+
+      await panel.run({ resource: 'pods', contains: 'cart', limit: '' });
+      await panel.totalsSay(/it sent 60 whole objects, and we kept 15\./);
+      await screens(code, '11 search');
+      await panel.ask({ contains: '' });
+    });
+
+    it("opens a resource's report from its row in the side bar", async () => {
+      const code = workbench();
+      const title = 'What fills configmaps in atlas: atlas';
+      await code.palette('LIST Explorer: Focus on Connections View');
+      await expand(code, /^atlas/);
+      const tab = code.page.getByRole('tab', { name: title });
+      await rowMenu(code, /^configmaps/, 'Show what fills etcd', tab);
+      const page = await code.panelFrame(title);
+      await page.getByText(/has 32 objects in atlas, with 22.4 MB of JSON/).waitFor();
+      await page.getByText(/The largest is ConfigMap atlas\/tile-41/).waitFor();
+      await pictures(code, '12 resource');
+
+      await cluster.api.send('POST', CONFIG_MAPS, {}, tile(99, 'green'));
+      await page.getByRole('button', { name: 'Refresh' }).click();
+      await page.getByRole('row', { name: /^configmaps atlas\/tile-99/ }).press('Enter');
+      await code.page.getByRole('tab', { name: /tile-99/ }).waitFor();
     });
 
     it('says what kubectl can do about a costly list of Events', async () => {

@@ -1,6 +1,5 @@
 /**
- * Filters are the list options that select objects. Every source and front end reads this table,
- * so each of them either applies a filter or refuses it.
+ * Filters are the list options that select objects. Every source and front end reads this table.
  */
 
 /** As the user wrote them; empty when not set. `lists/request.ts` parses them. */

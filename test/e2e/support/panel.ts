@@ -4,7 +4,14 @@ import { fill, until } from './waiting';
 import type { VSCodeWindow } from './vscodeWindow';
 
 export type QueryText =
-  'labels' | 'fields' | 'limit' | 'resourceVersion' | 'continue token' | 'resource' | 'namespace';
+  | 'contains'
+  | 'labels'
+  | 'fields'
+  | 'limit'
+  | 'resourceVersion'
+  | 'continue token'
+  | 'resource'
+  | 'namespace';
 
 /** What the panel announces before a list has ended, or about something else (`views/run/live.ts`). */
 const NO_END =
@@ -58,7 +65,8 @@ export class ListPanel {
 
   /** Types into the query bar. */
   async ask(query: Partial<Record<QueryText, string>>): Promise<void> {
-    const isFolded = (name: string): boolean => !/^(?:resource|namespace|labels|limit)$/.test(name);
+    const isFolded = (name: string): boolean =>
+      !/^(?:resource|namespace|labels|contains|limit)$/.test(name);
     if (Object.keys(query).some(isFolded)) await this.more();
     for (const [name, text] of Object.entries(query)) {
       await fill(this.field(name as QueryText), text);

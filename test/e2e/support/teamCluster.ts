@@ -20,6 +20,8 @@ export interface TeamCluster {
   readonly kubeconfig: object;
   /** The names of the objects that the API server lists for this URL. */
   readonly names: (url: string) => Promise<string[]>;
+  /** May do everything. */
+  readonly api: ApiClient;
 }
 
 /** Each team has one Warning Event with this message, and one Normal Event. */
@@ -105,6 +107,7 @@ export async function startTeamCluster(
   }));
   return {
     kubeconfig: { clusters: [{ name: 'test', cluster }], users, contexts },
+    api,
     names: async (url) => {
       const { text } = await api.get(url);
       const { items } = JSON.parse(text) as { items: { metadata: { name: string } }[] };

@@ -1,8 +1,9 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '#client/common/emitter';
 import { refused } from '#client/lsp/failure';
-import { UsageSession } from '#client/usage/usageSession';
+import { formatOf } from '#client/reports/storedPage';
+import { UsageSession, UsageSubject } from '#client/usage/usageSession';
 import type { ReportMessage } from '#protocol/reports/report';
 import type { UsageProgress, UsageReport } from '#protocol/reports/usage';
 import { commands, env, window } from '#test/vscode/fake';
@@ -150,4 +151,53 @@ it('allows listing every resource only for the read that its button starts', asy
   expect(lsp.asked).toMatchObject(
     [false, true, false].map((mayCountAll) => ({ params: { mayCountAll } })),
   );
+});
+
+describe("a resource's page", () => {
+  const scope = { resource: 'configmaps', namespace: 'web' };
+
+  function setupLarge() {
+    const server = new FakeServer({
+      'etcdList/usage': ({ mayReadLarge }: { mayReadLarge?: boolean }) =>
+        mayReadLarge ? usage : { bytesToConfirm: 3e8 },
+    });
+    const lsp = Object.assign(server, { usageProgress: new Emitter<UsageProgress>() });
+    const connections = { ensureOpen: () => Promise.resolve(handle), nameOf: () => 'prod' };
+    const showPage = vi.fn(() => Promise.resolve());
+    const session = new UsageSession(
+      { ...source, scope },
+      { lsp, connections, showPage, objects: { open: vi.fn(), compare: vi.fn() } },
+      { post: vi.fn(), close: vi.fn() },
+    );
+    return { session, lsp, showPage };
+  }
+
+  it('asks before a large read, and does not read again to open its own row', async () => {
+    const { session, lsp } = setupLarge();
+    window.showWarningMessage.mockResolvedValue('Read all');
+    await session.refresh();
+    await session.receive({ kind: 'readObjects', list: scope });
+    expect(window.showWarningMessage.mock.calls[0]?.[0]).toMatch(/configmaps in web .* 300 MB/);
+    expect(session.title).toBe('What fills configmaps in web: prod');
+    expect(session.reading?.report).toMatchObject({ opened: [{ objects: usage.objects }] });
+    expect(lsp.asked).toHaveLength(2);
+  });
+
+  it('shows no report if the user declines', async () => {
+    const { session, lsp } = setupLarge();
+    await session.refresh();
+    expect([session.reading, lsp.asked.length]).toEqual([undefined, 1]);
+  });
+
+  it('is opened by a row of a report', async () => {
+    const { session, showPage } = setupLarge();
+    const list = { resource: 'pods', namespace: '' };
+    await session.receive({ kind: 'measure', list });
+    expect(showPage).toHaveBeenCalledWith({ ...source, scope: list });
+  });
+
+  it('is stored with its resource, and a page from before those still opens', () => {
+    const read = (stored: object) => formatOf(UsageSubject).read(stored, true);
+    expect([read({ ...source, scope }), read(source)]).toEqual([{ ...source, scope }, source]);
+  });
 });

@@ -29,7 +29,7 @@ import { builtInTarget } from '#engine/lists/targets/target';
 import { defaultQuery } from '#protocol/model';
 import { selectionText } from '#protocol/wording/queryText';
 import { isUnfiltered } from '#engine/store/items/predicate';
-import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { range } from '#test/lists/shards';
 import { storedPods } from '#test/objects/storedPods';
 import { runCommand } from '#test/processes/inProcess';
@@ -118,6 +118,13 @@ describe.each(FILTERS)('$flag', (filter) => {
       .filter(({ pathname }) => pathname === '/api/v1/pods')
       .map(({ searchParams }) => searchParams.get(name));
     expect([code, sent[0]]).toEqual([0, inApiServer ? text : null]);
+  });
+
+  it('is applied by us on a context if an API server lacks it', async () => {
+    // This server ignores every filter.
+    const { kubeconfig } = await startFakeCluster([pod('plain', {})]);
+    const argv = ['get', 'pods', '-o', 'name', flag, text, `--kubeconfig=${kubeconfig}`];
+    expect((await runCommand(argv)).stdout).toBe(inApiServer ? 'pod/plain\n' : '');
   });
 
   it('is a parameter of a URL only if an API server has it', () => {

@@ -1,0 +1,46 @@
+/** The editor's two jobs that download whole objects from a context: a search, and a resource's report. */
+import { afterEach, expect, it, vi } from 'vitest';
+import { readsAll } from '#protocol/queries/unlimited';
+import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { listOnAnySource, query, useServer } from '#test/processes/lspClient';
+
+const server = useServer();
+afterEach(() => vi.unstubAllEnvs());
+
+async function connect() {
+  const pods = Array.from({ length: 30 }, (_, i) => pod(`p${i}`, { app: i < 4 ? 'cart' : 'web' }));
+  vi.stubEnv('KUBECONFIG', (await startFakeCluster(pods)).kubeconfig);
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod' });
+  return client;
+}
+
+it('measures a search first, even with a limit, and holds only one reply to the budget', async () => {
+  const client = await connect();
+  const search = query({ contains: 'cart', limit: '2' });
+  expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: true });
+  const plain = await client.request('etcdList/check', query({ limit: '2' }));
+  expect(plain.unlimited).toBe(false);
+
+  const measure = await client.request('etcdList/measure', search);
+  expect(measure.budget).toBe(-1);
+  expect(readsAll(search, measure)).toContain('downloads up to 30 whole pods');
+  const inOneReply = await client.request('etcdList/measure', { ...search, limit: '' });
+  expect(inOneReply.budget).toBeGreaterThan(0);
+});
+
+it('counts the matches as rows, and plans for all that the server sent', async () => {
+  const client = await connect();
+  const { total } = await listOnAnySource(client, { contains: 'cart', limit: '' }, { listId: 'a' });
+  expect(total).toMatchObject({ returned: 4, sent: 30 });
+  const { plan } = await client.request('etcdList/etcdCost', { listId: 'a' });
+  expect(plan?.got.rows).toBe(30);
+});
+
+it("reports on one resource, and names its largest object in the page's own table", async () => {
+  const client = await connect();
+  const scope = { resource: 'pods', namespace: '' };
+  const report = await client.request('etcdList/usage', { runId: 'a', isExact: false, scope });
+  expect(report.verdict[0]).toMatch(/^The resource pods has 30 objects/);
+  expect(report.tables.at(-1)?.rows[0]?.item?.object).toMatchObject({ resource: 'pods' });
+});
