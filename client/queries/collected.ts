@@ -29,6 +29,7 @@ export class Collected implements Result {
   rowCount = 0;
   private readonly bytesOf = new Map<number, number>();
   bytes = 0;
+  warnings: readonly string[] = [];
   readonly notices: string[] = [];
   total: ListTotal | undefined;
   etcdCost: EtcdCost | undefined;

@@ -5,7 +5,7 @@ import type { FileRequest } from '#protocol/queries/queryFiles';
 import type { RunInFile } from '#protocol/queries/queryToExplain';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
-import { showError, showProgress } from '../common/notices';
+import { showError, showProgress, showWarning } from '../common/notices';
 import { copyToClipboard } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import type { Connections } from '../connections/connections';
@@ -58,6 +58,7 @@ export class Queries {
       marks,
       panel,
       tell: (sentence) => void showError(sentence),
+      warn: (text) => void showWarning(text),
       progress: (title, work) => showProgress(`etcd LIST: ${title}`, work),
       access: editorAccess(status),
       makeSource: () => new CancellationTokenSource(),

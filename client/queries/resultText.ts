@@ -29,6 +29,8 @@ export interface Result extends ListFacts {
   readonly rows: readonly ListRow[];
   /** The number of rows received. */
   readonly rowCount: number;
+  /** Why the rows may not be those that the query's author means. */
+  readonly warnings?: readonly string[];
   readonly notices: readonly string[];
   readonly unreadable: readonly UnreadableEntry[];
   readonly moreUnreadable: number;
@@ -51,6 +53,7 @@ export function resultsText(results: readonly Result[], now: number): string {
 function resultText(result: Result, now: number): string {
   return [
     `### ${cellText(result.title)}`,
+    ...(result.warnings ?? []).map((warning) => `Warning: ${cellText(warning)}`),
     '',
     ...table(result, now),
     ...(result.rows.length > 0 ? [''] : []),

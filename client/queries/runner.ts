@@ -19,6 +19,7 @@ import {
 } from './place';
 import type { ResultDocuments, ResultPage } from './resultDocuments';
 import type { RunMarks } from './runMarks';
+import { runWarnings } from './runWarnings';
 import { Sheet, type SheetParts } from './sheet';
 
 export interface RunnerParts extends Pick<SheetParts, 'now'> {
@@ -34,6 +35,8 @@ export interface RunnerParts extends Pick<SheetParts, 'now'> {
   readonly progress: (title: string, work: (shown: Shown) => Promise<void>) => PromiseLike<void>;
   /** Notifies of what failed. */
   readonly tell: (sentence: string) => void;
+  /** Notifies of why the panel's rows may not be those that the query means. */
+  readonly warn: (text: string) => void;
   readonly makeSource: () => AbstractCancellationTokenSource;
 }
 
@@ -55,6 +58,9 @@ export class QueryRunner {
     const query = continuedAlone(one, this.lastOf(file, handle));
     const { number: connection, name: connectionName } = handle;
     const { client } = file.queries[chosen.index] ?? {};
+    const warnings = runWarnings(file.queries, chosen.index, connectionName);
+    if (warnings.length > 0) this.parts.warn(warnings.join(' '));
+
     marks.clear(file);
     panel.runQuery({
       handle,

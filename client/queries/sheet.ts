@@ -23,6 +23,7 @@ import { headOf, queryNameOf, skippedText, runnable, type EditorQueryFile } from
 import type { QueryLink } from './queryLinks';
 import type { ResultPage } from './resultDocuments';
 import { MAX_ROWS, resultsText } from './resultText';
+import { runWarnings } from './runWarnings';
 import type { RunMarks } from './runMarks';
 
 /** Milliseconds between two writes at least. */
@@ -91,6 +92,7 @@ export class Sheet {
       if (this.parts.isWholeFile && stopReason) return this.stop(index, collected, stopReason);
       if (!request) return this.refuse(index, collected);
 
+      collected.warnings = runWarnings(file.queries, index, this.parts.handle.name);
       const one = runnable({ file, index });
       const { continueOf } = one.request;
       if (continueOf !== null && this.hasNoToken(continueOf)) {

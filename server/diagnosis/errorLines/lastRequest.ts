@@ -17,8 +17,14 @@ interface LoggedPath extends NamedRequest {
   readonly isPartial: boolean;
 }
 
+/** A line that programs have, and logs do not. A program may add a limit or a selector to a path elsewhere. */
+const SOURCE_LINE =
+  /^(?:#!|import [\w({"*]|from [\w.]+ import |package [\w.]+;?$|(?:def|func|function|fn) \w+\(|(?:const|let|var) \w+ = )/m;
+
 /** The last request of a text that reads objects. A request without a method counts as a GET. */
 export function findLastRequest(text: string): LastRequest | undefined {
+  if (SOURCE_LINE.test(text)) return undefined;
+
   const lines = [...readEntries(text)].flatMap((entry) => entry.lines);
   const requests = lines.flatMap((line) => requestOfLine(unescapeQuotes(line)) ?? []);
   const last = requests.findLast(readsObjects);
@@ -38,6 +44,8 @@ const IN_PATH = /[\w.~@-]$/;
 const IN_URL = /\bhttps?:\/\/[^\s"']*$/;
 /** The end of a text in which the next path is an object's field. */
 const SELF_LINK = /selfLink\W{1,4}$/i;
+/** The end of a line of code in which the next path is an argument or a variable's value. */
+const IN_CODE = /(?:\w\((?:[^()]{0,80}, ?)?| :?= | \+ |\breturn )f?["'`]$/;
 /** A word such as `deleting` before a path takes the place of the method. */
 const WRITING = /\b(?:creat|updat|patch|delet)(?:e|ed|ing)?[:" ]{1,3}$/i;
 
@@ -49,7 +57,7 @@ function requestOfLine(line: string): LoggedPath | undefined {
   const start = line.indexOf(request.uri);
   const before = line.slice(0, start);
   if (IN_PATH.test(before) && !IN_URL.test(before)) return undefined;
-  if (SELF_LINK.test(before)) return undefined;
+  if (SELF_LINK.test(before) || IN_CODE.test(before)) return undefined;
 
   // The group of a custom resource has a dot.
   const { group, resource } = request.objectRef;

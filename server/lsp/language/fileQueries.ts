@@ -53,6 +53,7 @@ function fileQueryOf(document: TextDocument, query: Query): FileQuery {
     ...(problem !== undefined && { problem }),
     ...(changesTarget && { changesTarget }),
     ...(stopReason && { stopReason }),
+    ...(query.warnings && { warnings: query.warnings }),
   };
 }
 

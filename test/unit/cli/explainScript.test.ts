@@ -69,7 +69,8 @@ describe('explain SCRIPT', () => {
     for (const line of [
       'Most keys from etcd: line 3, events, 9 keys',
       'Could lead: line 2, events, up to ~12 keys',
-      'Costliest in a loop: line 5, events, 3 keys, for each pass of the loop on line 4',
+      'No price, so not compared: line 9',
+      'Could cost most: line 5, events, 3 keys, for each pass of the loop on line 4',
       'Lines 5, 6: the cost is for each pass of the loop on line 4.',
       'Line 8: with ssh it may read another cluster, so it is not measured.',
       '  Line 9: its resource is a variable.',
@@ -143,14 +144,16 @@ describe('explain SCRIPT', () => {
     expect(stderr).toContain('no sample for lines 20, 21: a script gets at most 20');
   });
 
-  it('goes on after a list that is forbidden, and stops after a failure', async () => {
+  it('goes on after a list that is refused, and stops after a failure', async () => {
     const lines = ['kubectl get events -A', 'kubectl get pods -n dock'];
-    const forbids = await startHarbour({ events: 403 });
-    const goesOn = await explain(lines, '--kubeconfig', forbids.kubeconfig);
-    expect(goesOn.stderr).toContain('no sample for line 1:');
-    expect(forbids.lists).toContain('dock/pods');
+    for (const status of [400, 403]) {
+      const refuses = await startHarbour({ events: status });
+      const goesOn = await explain(lines, '--kubeconfig', refuses.kubeconfig);
+      expect(goesOn.stderr).toContain('no sample for line 1:');
+      expect(refuses.lists).toContain('dock/pods');
+    }
 
-    const fails = await startHarbour({ events: 400 });
+    const fails = await startHarbour({ events: 401 });
     const stops = await explain(lines, '--kubeconfig', fails.kubeconfig);
     expect(stops).toMatchObject({
       code: 0,
@@ -218,6 +221,88 @@ describe('explain SCRIPT', () => {
     const lines = ['kubectl get pods -A', 'kubectl get pod a'];
     const { stdout } = await explain(lines, '--keys=20', '--kubernetes-version=1.34');
     expect(stdout).toContain('No priced list reads etcd. Most scanned: line 1, pods, 20 scanned');
+  });
+
+  it('names a loop first only if it could cost most', async () => {
+    const headline = async (once: string, repeated: string) => {
+      const lines = [`kubectl get ${once} -A`, `while kubectl get ${repeated}; do :; done`];
+      return (await explain(lines, '--keys=20', '--kubernetes-version=1.38')).stdout.split('\n')[1];
+    };
+    expect(await headline('events', 'events -n dock')).toMatch(/^Could cost most: line 2/);
+    expect(await headline('events', 'pods -A')).toMatch(/^Most keys from etcd: line 1/);
+    expect(await headline('pods', 'events -A')).toMatch(/^Most keys from etcd: line 2/);
+  });
+
+  it('names describe under the headline, or above a single answer', async () => {
+    const lines = ['kubectl describe nodes', 'kubectl get pods -A', '# kubectl get pods'];
+    const named =
+      'Line 1: not priced. kubectl describe can list Events from etcd, once for each object.';
+    const two = await explain(
+      [...lines, 'kubectl get nodes'],
+      '--keys=20',
+      '--kubernetes-version=1.38',
+    );
+    expect(two.stdout.split('\n').slice(1, 4)).toEqual([
+      expect.stringMatching(/^No priced list reads etcd/),
+      named,
+      '',
+    ]);
+    expect((await explain(lines)).stdout.split('\n')[0]).toBe(named);
+  });
+
+  it('names a delete that lists and has no price', async () => {
+    const lines = ['kubectl get ns', 'kubectl delete pods,jobs --all', 'kubectl delete pod "$1"'];
+    expect(answersOf(await explain(lines, '-o', 'json')).slice(1)).toEqual([
+      { line: 2, answer: 'This line has no price: kubectl delete lists objects too.' },
+    ]);
+  });
+
+  it('notes a second -l once, in a script and in a command with several types', async () => {
+    const command = 'kubectl get configmaps,services -n dock -l a=1 --selector=b=2';
+    for (const { stdout, stderr } of [
+      await explain([command]),
+      await runCommand(['explain', command]),
+    ]) {
+      expect(rowsOf(stdout).map(([, resource]) => resource)).toEqual(['configmaps', 'services']);
+      expect(stderr.match(/line 1: only the last -l counts/g)).toHaveLength(1);
+    }
+  });
+
+  it('prices kubectl events as the list that it sends', async () => {
+    const asGet = await runCommand(['explain', 'kubectl get events -A']);
+    expect(await runCommand(['explain', 'kubectl events -A'])).toMatchObject({
+      code: 0,
+      stdout: asGet.stdout,
+    });
+  });
+
+  const TWO_GETS = 'kubectl get pods -A\nkubectl get events -A\n';
+  it.each([
+    ['an error', `#!/bin/sh\necho "\netcdserver: mvcc: database space exceeded\n"\n${TWO_GETS}`],
+    ['a usage text', `#!/bin/sh\ncat <<EOF\nerror: give a name\nEOF\n${TWO_GETS}`],
+    ['a comment like that of a query', `#!/usr/bin/env bats\n# @name nightly\nset -e\n${TWO_GETS}`],
+    [
+      'a large payload',
+      `#!/bin/sh\ncat <<'EOF'\n${`${'QUJD'.repeat(999)}\n`.repeat(280)}EOF\n${TWO_GETS}`,
+    ],
+    [
+      'spaces for the tabs of a Makefile',
+      'report:\n    @kubectl get pods -A\n    kubectl get events -A\n',
+    ],
+  ])('reads a script with %s', async (_, input) => {
+    const answers = answersOf(await runCommand(['explain', '-o', 'json', '-'], { input }));
+    expect(answers.map(({ request }) => request?.split(' ')[1])).toEqual(['pods', 'events']);
+  });
+
+  it.each([
+    ['count.py', 'get("https://h/api/v1/pods", {"limit": 3})'],
+    ['count.txt', 'page = get("/api/v1/pods", {"limit": 3})'],
+    ['count', 'from kube import get\nget(\n    "/api/v1/pods",\n    {"limit": 3})'],
+  ])('refuses the source code in %s', async (name, code) => {
+    expect(await runCommand(['explain', fileOf(name, [code])])).toMatchObject({
+      code: 2,
+      stdout: '',
+    });
   });
 
   it('gives a single list the answer that it gets alone', async () => {

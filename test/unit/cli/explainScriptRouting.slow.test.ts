@@ -17,6 +17,7 @@ describe('which reader explain takes', () => {
 
   it.each([
     ['a first line', ['#!/bin/sh', ...TWO]],
+    ['a first line and a manifest', ['#!/bin/sh', ...MANIFEST.slice(0, 2), 'kubectl get all']],
     ['a line of shell', ['set -eu', ...TWO]],
     ['a variable', ['### Pods', 'kubectl get pods -n $NS']],
     ['a rule of make', ['all:', '\tkubectl get nodes']],
@@ -34,7 +35,7 @@ describe('which reader explain takes', () => {
     ['an escaped dollar', ['kubectl get pods -o go-template="{{range \\$i := .items}}{{end}}"']],
     [
       'a manifest in a script without a list',
-      ['#!/bin/sh', ...MANIFEST.slice(0, 2), 'kubectl get all'],
+      ['#!/bin/sh', ...MANIFEST.slice(0, 2), 'kubectl apply -f -'],
     ],
     ['a token for curl', ['T=$(kubectl get secret $S)', 'curl https://h/api/v1/pods']],
     [

@@ -1,4 +1,4 @@
-/** Explains the requests of a script, and says why its other `kubectl get` have no price. */
+/** Explains the requests of a script, and says why its other lists have no price. */
 import { maskMessage } from '#common/secrets/maskSecrets';
 import { LineIndex } from '#common/sourceText/lines';
 import { mapInTurns } from '#common/time/turns';
@@ -14,12 +14,12 @@ import { requestHeading } from '#selectors/language/query/requestHeading';
 import { readScript, type ScriptPlace } from '#selectors/language/script/scriptGets';
 import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import type { ExplainPlan } from '../../args/explain';
-import type { Context } from '../../context';
+import { note, type Context } from '../../context';
 import { readTextFile, STDIN } from '../../files/readText';
 import type { ClusterInputs } from '../../reports/clusterInputs';
 import { readContextNamespace } from '../../run/queryContext';
 import { interruptible } from '../../terminal/interruptible';
-import { explainQuery, NO_PASTE, type Explained } from '../explainQueries';
+import { explainQuery, NO_PASTE, surprisesOf, type Explained } from '../explainQueries';
 
 export interface ScriptRequest extends Explained {
   readonly place: ScriptPlace;
@@ -28,6 +28,8 @@ export interface ScriptRequest extends Explained {
 export interface Unpriced {
   readonly line: number;
   readonly whyNot: string;
+  readonly listsEvents?: true;
+  readonly isComment?: true;
 }
 
 export interface ExplainedScript<Request = ScriptRequest> {
@@ -60,6 +62,7 @@ export async function explainScript(
   const reader = new RequestReader({ namespace, root: connection.root }, context);
   await interruptible(() => reader.read(text, kind), context.signal, text.length);
   const { found, unpriced } = reader;
+  for (const each of reader.notes) note(context, each);
   const paste =
     kind === 'markdown'
       ? await interruptible(() => explainTyped(withoutMarkup(text)), context.signal, text.length)
@@ -85,6 +88,8 @@ export async function explainScript(
 class RequestReader {
   readonly found: Found[] = [];
   readonly unpriced: Unpriced[] = [];
+  /** A line with several types would repeat its notes. */
+  readonly notes = new Set<string>();
 
   constructor(
     private readonly options: QueryFileOptions,
@@ -92,19 +97,23 @@ class RequestReader {
   ) {}
 
   read(text: string, kind: ScriptKind): void {
-    const { gets, mentions, others } = readScript(text, kind);
+    const { gets, otherLists, mentions, others } = readScript(text, kind);
     for (const get of gets) {
       if ('whyNot' in get) this.unpriced.push({ line: get.line, whyNot: maskMessage(get.whyNot) });
       else for (const query of get.queries) this.addGet(query, get);
     }
 
-    for (const mention of mentions) this.unpriced.push(mention);
+    for (const each of [...otherLists, ...mentions]) this.unpriced.push(each);
     for (const place of others) {
       const document = this.open(place.written);
+      const count = this.found.length;
       for (const query of document.queries()) this.addOther(query, document, place.written, place);
+
+      const isPriced = this.found.length > count;
+      if (place.list && !isPriced) this.unpriced.push({ line: place.line, ...place.list });
     }
 
-    const taken = new Set([...gets, ...mentions].map(({ line }) => line));
+    const taken = new Set([...gets, ...otherLists, ...mentions].map(({ line }) => line));
     for (const { line, lastLine } of others) {
       for (let each = line; each <= lastLine; each++) taken.add(each);
     }
@@ -147,8 +156,11 @@ class RequestReader {
 
     const { diagnostics } = document.analyze();
     const explainer = explainQuery(query, diagnostics, { text, isOwn: false }, this.context);
-    if (explainer !== undefined) this.found.push({ place, explainer });
-    return explainer !== undefined;
+    if (explainer === undefined) return false;
+
+    this.found.push({ place, explainer });
+    for (const each of surprisesOf(query, text)) this.notes.add(`line ${place.line}: ${each}`);
+    return true;
   }
 
   private open(text: string): QueryDocument {

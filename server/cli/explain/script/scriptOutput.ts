@@ -33,10 +33,21 @@ export function scriptOutput(script: PricedScript, plan: OutputPlan): string {
 }
 
 function scriptText({ requests, unpriced }: PricedScript, plan: OutputPlan): string {
+  const describes = unpriced.filter(({ listsEvents }) => listsEvents);
+  const others = unpriced.filter(({ listsEvents }) => !listsEvents);
+  const gaps = byLines(
+    describes.map(({ line, whyNot }) => ({ line, text: `not priced. ${whyNot}` })),
+  );
   const [only] = requests;
   if (only !== undefined && requests.length === 1) {
     const answer = fullAnswer(only, plan);
-    return paragraphs([answer, unpricedText(unpriced, plan.width)]);
+    return paragraphs([wrapped(gaps, '', plan.width), answer, unpricedText(others, plan.width)]);
+  }
+
+  // The headline does not speak for these lines.
+  const skipped = others.flatMap(({ line, isComment }) => (isComment ? [] : line));
+  if (skipped.length > 0 && requests.length > 0) {
+    gaps.push(`No price, so not compared: ${linesText(skipped)}`);
   }
 
   const ranked = rankRequests(requests);
@@ -53,10 +64,10 @@ function scriptText({ requests, unpriced }: PricedScript, plan: OutputPlan): str
   );
   const answered = plan.verbose ? inTable : inTable.slice(0, 1);
   return paragraphs([
-    ranked.length === 0 ? '' : wrapped(leadingLines(ranked), '', plan.width),
+    wrapped([...leadingLines(ranked), ...gaps], '', plan.width),
     ranked.length === 0 ? '' : joinLines(scriptTable(ranked)),
     wrapped(byLines(remarks), '', plan.width),
-    unpricedText([...unpriced, ...withoutCost], plan.width),
+    unpricedText([...others, ...withoutCost], plan.width),
     ...answered.map((request) => {
       const { line, written } = request.place;
       return `### line ${line}: ${commandText(written)}\n${fullAnswer(request, plan)}`;

@@ -1,5 +1,6 @@
-/** Writes the `kubectl get` of a script as the queries that it stands for. */
+/** Writes the `kubectl get` and `kubectl events` of a script as the queries that they stand for. */
 import { scriptWord } from '#common/shell/shellWord';
+import { findResource } from '#engine/kube/resources/resources';
 import type { FlagUse, ParsedFlags } from '../shell/flags';
 import { textOf } from './scriptCommands';
 import { hasUnknown, replaceUnknown, SOME_FLAGS } from './scriptVariables';
@@ -14,8 +15,13 @@ const MAY_BE_FLAGS = { whyNot: 'a variable may hold flags' };
 
 /** `operands` begin with the first word after `kubectl` that is no flag. */
 export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQueries {
-  const [verb, resource = '', ...names] = operands.map(textOf);
-  if (verb !== 'get') return MAY_BE_FLAGS;
+  const [verb = '', ...words] = operands.map(textOf);
+  if (hasUnknown(verb)) return MAY_BE_FLAGS;
+
+  // `kubectl events` takes no operand, so a variable there holds flags.
+  if (verb === 'events' && words.length > 0) return MAY_BE_FLAGS;
+
+  const [resource = '', ...names] = verb === 'events' ? ['events'] : words;
 
   const [error] = diagnostics;
   if (error !== undefined) {
@@ -43,13 +49,22 @@ export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQ
     return { whyNot: 'its URL has a variable' };
   }
 
-  const rest = flags.map(({ flag, value }) => `--${flag.name}${value ? `=${value.text}` : ''}`);
+  const rest = flags.map(flagText);
   const queries = targetsOf(resource, names).map((target) =>
     ['kubectl', 'get', ...target, ...rest]
       .map((word) => scriptWord(replaceUnknown(word, STAND_IN)))
       .join(' '),
   );
   return { queries };
+}
+
+function flagText({ flag, value }: FlagUse): string {
+  if (flag.name !== 'for') return `--${flag.name}${value ? `=${value.text}` : ''}`;
+
+  // `kubectl events --for TYPE/NAME` selects by these fields.
+  const [type = '', name = STAND_IN] = (value?.text ?? '').split('/');
+  const kind = findResource(type)?.resource.kind;
+  return `--field-selector=${kind ? `involvedObject.kind=${kind},` : ''}involvedObject.name=${name}`;
 }
 
 /** The caller deals with `--context`. A refused flag stays, so that the query says why it is refused. */

@@ -15,6 +15,8 @@ type Words = readonly ShellWord[];
 export interface ScriptCommand extends PlacedCommand {
   /** The commands that hand it to a shell, such as `ssh host` or `sh -c`. */
   readonly outer: Words;
+  /** The name of the function that it is in. */
+  readonly inFunction: string | undefined;
 }
 
 type FoundCommand = Pick<ScriptCommand, 'words' | 'outer'>;
@@ -96,11 +98,11 @@ function readCommands(
 
 const RUNS_TEXT = /(?:^|\/)(?:(?:ba|da|z)?sh|eval|ssh|su|watch)$/;
 
-/** The word that is a script with a `get`, as in `sh -c SCRIPT` or `ssh host SCRIPT`; -1 if there is none. */
+/** The word that is a script with kubectl or a `get`, as in `sh -c SCRIPT` or `ssh host SCRIPT`; -1 if there is none. */
 function quotedScriptIndex(words: Words): number {
   const texts = words.map(textOf);
   const runner = texts.findIndex((word) => RUNS_TEXT.test(word));
   const isPrinted = texts.slice(0, runner).some((word) => word === 'echo' || word === 'printf');
   if (runner < 0 || isPrinted) return -1;
-  return texts.findIndex((word, i) => i > runner && /\sget\s/.test(word));
+  return texts.findIndex((word, i) => i > runner && /\sget\s|kubectl\s/.test(word));
 }

@@ -43,7 +43,7 @@ const calledName = ({ words }: PlacedCommand): string | undefined =>
 export function withCalls<Command extends PlacedCommand>(
   commands: readonly Command[],
   text: string,
-): Command[] {
+): (Command & { readonly inFunction: string | undefined })[] {
   const functions = findFunctions(text);
   const calls = groupBy(commands, calledName);
   const functionOf = ({ words }: PlacedCommand): string | undefined =>
@@ -65,5 +65,9 @@ export function withCalls<Command extends PlacedCommand>(
     };
   };
 
-  return commands.map((command) => ({ ...command, ...circumstancesOf(command) }));
+  return commands.map((command) => ({
+    ...command,
+    ...circumstancesOf(command),
+    inFunction: functionOf(command),
+  }));
 }

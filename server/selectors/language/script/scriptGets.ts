@@ -1,15 +1,17 @@
-/** Accounts for every `kubectl get` of a script, a Makefile or a Markdown file. Runs nothing. */
+/** Accounts for every list that kubectl sends for a script, a Makefile or a Markdown file. Runs nothing. */
 import type { ShellWord } from '#common/shell/words';
 import { LineIndex } from '#common/sourceText/lines';
 import { contains } from '#common/sourceText/span';
-import { parseFlags, type FlagUse } from '../shell/flags';
-import { KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
+import { parseFlags, type FlagUse, type ParsedFlags } from '../shell/flags';
+import { EVENTS_FLAGS, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
 import { kubectlIndex, placeholderTest } from '../shell/kubectlSelectors';
 import { normalizeLineBreaks } from '../yaml/templates';
 import { queriesOfGet, type GetQueries } from './getQueries';
+import { commandWords, findOtherList, type OtherList } from './otherLists';
 import { findCommands, textOf, wordAt, type ScriptCommand } from './scriptCommands';
 import { findShell, type ScriptKind, type ScriptShell } from './scriptShell';
-import { findVariables, hasUnknown, SOME_VALUE } from './scriptVariables';
+import { findVariables, SOME_VALUE } from './scriptVariables';
+import { findWrappedList, Wrappers } from './scriptWrappers';
 
 /** Why a command may read another cluster or namespace than the first line of its script. */
 export type Elsewhere =
@@ -32,12 +34,27 @@ export type ScriptGet = ScriptPlace & GetQueries;
 
 interface OtherCommand extends ScriptPlace {
   readonly lastLine: number;
+  /** Set for a `kubectl delete` that lists first. */
+  readonly list: OtherList | undefined;
+}
+
+interface UnpricedList extends OtherList {
+  readonly line: number;
+}
+
+interface Mention {
+  readonly line: number;
+  readonly whyNot: string;
+  readonly isComment?: true;
 }
 
 export interface ScriptContent {
+  /** Each `kubectl get` and `kubectl events`. */
   readonly gets: readonly ScriptGet[];
+  /** The other commands that list, and the calls of functions and arrays that run kubectl. */
+  readonly otherLists: readonly UnpricedList[];
   /** The lines that mention `kubectl get`, and do not run it as far as we can see. */
-  readonly mentions: readonly { readonly line: number; readonly whyNot: string }[];
+  readonly mentions: readonly Mention[];
   /** The commands that may send a request in another way: `curl` and `kubectl delete`. */
   readonly others: readonly OtherCommand[];
 }
@@ -54,9 +71,22 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
 
   const gets: ScriptGet[] = [];
   const others: OtherCommand[] = [];
+  const otherLists: UnpricedList[] = [];
   const verbs = new Set<number>();
-  for (const command of findCommands(shell, standIn)) {
+  const commands = findCommands(shell, standIn);
+  const wrappers = new Wrappers(commands, shell.text);
+  for (const command of commands) {
+    if (wrappers.isDefinition(command)) continue;
+
     const { words, outer, lastSwitch = exported < 0 ? undefined : exported } = command;
+    const call = wrappers.callIn(command);
+    if (call !== undefined) {
+      const list = findWrappedList(call);
+      if (list) otherLists.push({ line: lineOf(call.callee.span.start), ...list });
+      for (const word of words) verbs.add(word.span.start);
+      continue;
+    }
+
     const curl = words.findIndex((word) => textOf(word) === 'curl');
     const kubectl = kubectlIndex(words);
     const at = kubectl < 0 ? curl : kubectl;
@@ -64,8 +94,9 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
     if (program === undefined) continue;
 
     const before = [...outer, ...words.slice(0, at)];
-    const flags = parseFlags(argumentsOf(words.slice(at + 1), before), KUBECTL_GET_FLAGS);
-    const verb = flags.operands.find((word) => !hasUnknown(textOf(word)));
+    const own = argumentsOf(words.slice(at + 1), before);
+    const [verbText] = kubectl < 0 ? [] : commandWords(own);
+    const flags = parseFlags(own, verbText === 'events' ? EVENTS_FLAGS : KUBECTL_GET_FLAGS);
     const span = { start: program.span.start, end: words.at(-1)?.span.end ?? 0 };
     const loop = loopOf(command, before);
     const switched = lastSwitch === undefined ? undefined : lineOf(lastSwitch);
@@ -78,19 +109,38 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
       loop: loop === undefined ? undefined : lineOf(loop),
       elsewhere: findElsewhere(before, kubectl < 0 ? [] : flags.uses, switched),
     };
-    if (kubectl < 0 || textOf(verb) === 'delete') {
-      others.push({ ...place, lastLine: lineOf(span.end) });
-    } else if (verb !== undefined && textOf(verb) === 'get') {
+    const verb = flags.operands.find((word) => textOf(word) === verbText);
+    if (verb !== undefined) verbs.add(verb.span.start);
+
+    if (verbText === 'get' || verbText === 'events') {
       gets.push({ ...place, ...queriesOfGet(flags) });
-      verbs.add(verb.span.start);
+    } else if (kubectl < 0 || verbText === 'delete') {
+      const list = kubectl < 0 ? undefined : findOtherList(own);
+      others.push({ ...place, lastLine: lineOf(span.end), list });
+    } else {
+      const list = verb ? findOtherList(own) : findUnknownCommand(words.slice(0, at), flags);
+      if (list) otherLists.push({ line: place.line, ...list });
     }
   }
 
   const mentions = findMentions(text, verbs).map((start) => ({
     line: lineOf(start),
-    whyNot: whyOnlyMentioned(start, lines, shell),
+    ...whyOnlyMentioned(start, lines, shell),
   }));
-  return { gets, mentions, others };
+  return { gets, otherLists, mentions, others };
+}
+
+/** What may stand before a program that runs. In `cp kubectl "$dir"`, kubectl is only a file. */
+const RUNS_PROGRAM =
+  /^(?:if|then|elif|else|do|while|until|!|time|timeout|sudo|env|exec|eval|command|xargs|minikube|microk8s|k3s|\w+=.*|\d+\w?)$/s;
+
+/** Names a kubectl whose verb is a variable, since that may be `get`. */
+function findUnknownCommand(
+  before: readonly ShellWord[],
+  { operands }: ParsedFlags,
+): OtherList | undefined {
+  const isRun = before.every((word) => RUNS_PROGRAM.test(textOf(word)));
+  return isRun && operands.length > 0 ? { whyNot: 'its command is a variable' } : undefined;
 }
 
 const PASSES_WORDS = /(?:^|\/)(?:xargs|parallel)$/;
@@ -142,21 +192,28 @@ function findElsewhere(
   return name ? { by: 'context', name } : undefined;
 }
 
-/** kubectl by any of its usual names, up to a `get` of the same command. */
+/** kubectl by any of its usual names, up to a `get`, `describe` or `events` of the same command. */
 const MENTION =
-  /(?:kubectl|KUBECTL|(?<![\w-])(?:oc|k)(?= )|\$[({]?(?:[kK]|OC|oc))(?:(?!kubectl)[^|;&\n]|(?<=\\\r?)\n){0,300}?\sget(?![\w-])/g;
+  /(?:kubectl|KUBECTL|(?<![\w-])(?:oc|k|kc|kctl)(?= )|\$[({]?(?:[kK]|OC|oc))(?:(?!kubectl)[^|;&\n]|(?<=\\\r?)\n){0,300}?\s(get(?![\w-])|describe(?= )|(?<=(?:kubectl|\boc|\bk) )events\b)/g;
 
-/** Where each mention begins, unless its `get` is at one of the offsets in `verbs`. */
+/** Where each mention begins, unless its verb is at one of the offsets in `verbs`. */
 function findMentions(text: string, verbs: ReadonlySet<number>): number[] {
   return [...text.matchAll(MENTION)]
-    .filter(({ 0: found, index }) => !verbs.has(index + found.length - 'get'.length))
+    .filter(({ 0: found, 1: verb = '', index }) => !verbs.has(index + found.length - verb.length))
     .map(({ index }) => index);
 }
 
-function whyOnlyMentioned(offset: number, lines: LineIndex, { parts }: ScriptShell): string {
-  if (!parts.some((part) => contains(part, offset))) return 'it is not in a block of shell';
+function whyOnlyMentioned(
+  offset: number,
+  lines: LineIndex,
+  { parts }: ScriptShell,
+): Omit<Mention, 'line'> {
+  if (!parts.some((part) => contains(part, offset))) {
+    return { whyNot: 'it is not in a block of shell' };
+  }
 
   const { text, start } = lines.lineAround(offset);
   const isComment = /(?:^|[\s@])#/.test(text.slice(0, offset - start));
-  return isComment ? 'it is in a comment' : 'it is only text, or another program runs it';
+  if (isComment) return { whyNot: 'it is in a comment', isComment };
+  return { whyNot: 'it is only text, or another program runs it' };
 }

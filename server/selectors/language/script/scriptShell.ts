@@ -31,7 +31,10 @@ const RULE_START = /^(?<!\\\r?\n)[^\s#=:][^\n#=:]*:(?!=)/gm;
 function shellOfRules(makefile: string): ScriptShell {
   const starts = [0, ...Array.from(makefile.matchAll(RULE_START), ({ index }) => index)];
   const parts = starts.map((start, i) => ({ start, end: starts[i + 1] ?? makefile.length }));
-  return { text: withShellVariables(recipesOf(makefile)), parts, areInOrder: false };
+
+  // Pasting turns the tabs of recipes into spaces.
+  const recipes = recipesOf(makefile.replace(/^ /gm, '\t'));
+  return { text: withShellVariables(recipes), parts, areInOrder: false };
 }
 
 /** Writes make's `$(NAME)` and `$$name` as a shell's variables. The shell's get an underscore, which keeps the length. */
@@ -68,6 +71,9 @@ const PLACEHOLDER = /(?<!<)<[A-Za-z][\w./-]*(?: [\w-]+){0,4}>/g;
 /** The marks of a quotation, or a terminal's prompt for a continued line. */
 const QUOTATION = /^[ \t]*>(?= )/gm;
 
+/** How a table's cell writes a pipe. */
+const TABLE_PIPE = /\\\|/g;
+
 function shellOfMarkdown(markdown: string): ScriptShell {
   const parts: Span[] = [];
   const prose = markdown.replace(FENCED, (block) => block.replace(/./g, ' '));
@@ -95,6 +101,7 @@ function shellOfMarkdown(markdown: string): ScriptShell {
 
   const text = markdown
     .replace(PLACEHOLDER, asVariable)
+    .replace(TABLE_PIPE, ' |')
     .replace(QUOTATION, (mark) => ' '.repeat(mark.length));
   return { text, parts: parts.toSorted((a, b) => a.start - b.start), areInOrder: true };
 }

@@ -1,6 +1,7 @@
 /** Finds what a script's variables stand for, as far as its text shows that. Runs nothing. */
 import { groupBy } from '#common/collections/groupBy';
 import type { ShellWord } from '#common/shell/words';
+import { contains } from '#common/sourceText/span';
 import { parseScript, type StandIn } from '../shell/script';
 import type { ScriptShell } from './scriptShell';
 
@@ -22,6 +23,8 @@ interface Assignment {
   readonly value: string;
   /** The variable may have another value: this one is a default, is appended, or is for one command. */
   readonly isOpen: boolean;
+  /** It is behind a condition, so it may not happen. */
+  readonly isConditional?: boolean;
 }
 
 const KUBECTL_NAME = /^(?:\w*kubectl|oc|kc|kctl|k)(?:_?(?:cmd|command|bin|binary|path|cli|exe))?$/i;
@@ -46,6 +49,7 @@ function standInFor(assignments: readonly Assignment[]): StandIn {
   const byName = groupBy(assignments, ({ name }) => name);
   const texts = new Map([...byName].map(([name, all]) => [name, knownValue(all)]));
   const withFlags = new Set(assignments.filter(holdsFlags).map(({ name }) => name));
+  const withKubectl = new Set(assignments.filter(holdsKubectl).map(({ name }) => name));
   const namespaceFlags = new Set(
     [...withFlags].filter((name) => byName.get(name)?.every(isNamespaceFlag)),
   );
@@ -60,19 +64,30 @@ function standInFor(assignments: readonly Assignment[]): StandIn {
       return `--namespace=${SOME_VALUE}`;
     }
 
-    const hasFlags = withFlags.has(name) || /^:?[-+]["']?-/.test(rest);
-    if (KUBECTL_NAME.test(name)) return hasFlags ? `kubectl${WORD_BREAK}${SOME_FLAGS}` : 'kubectl';
-    return hasFlags || FLAGS_NAME.test(name) || rest.startsWith('[@]') ? SOME_FLAGS : SOME_VALUE;
+    const hasFlags = withFlags.has(name) || /^(?::?[-+]["']?-|\[@\])/.test(rest);
+    if (KUBECTL_NAME.test(name) || withKubectl.has(name)) {
+      return hasFlags ? `kubectl${WORD_BREAK}${SOME_FLAGS}` : 'kubectl';
+    }
+
+    return hasFlags || FLAGS_NAME.test(name) ? SOME_FLAGS : SOME_VALUE;
   };
 }
 
-/** The value of a variable that is set once. Parts of it may be unknown, but not all. */
+/** The value of a variable that is set once, and for certain. Parts of it may be unknown, but not all. */
 function knownValue([only, ...others]: readonly Assignment[]): string | undefined {
-  if (only === undefined || others.length > 0 || only.isOpen) return undefined;
+  if (only === undefined || others.length > 0 || only.isOpen || only.isConditional) {
+    return undefined;
+  }
+
   return PLAIN_VALUE.test(only.value) && /\w/.test(only.value) ? only.value : undefined;
 }
 
-const holdsFlags = ({ value }: Assignment): boolean => /(?:^|[ \ue002])--?[A-Za-z]/.test(value);
+/** Whether a value has flags, or other arguments of kubectl. */
+const holdsFlags = ({ value }: Assignment): boolean =>
+  /(?:^|[ \ue002])--?[A-Za-z]|kubectl[ \ue002]+\w/.test(value);
+
+const holdsKubectl = ({ value }: Assignment): boolean =>
+  /^(?:\w+ )?(?:[\w./-]*\/)?kubectl(?:[ \ue002]|$)/.test(value);
 
 const NAMESPACE_FLAG = /^(?:|-A|--all-namespaces|(?:-n|--namespace)[ =\ue002][^ \ue002]+)$/;
 
@@ -86,11 +101,30 @@ const BEFORE_ASSIGNMENT =
 /** Commands that set the variables which they name. */
 const READS_INTO = /^(?:read|readarray|mapfile|getopts|unset|printf)$/;
 
+const BEFORE_KEYWORD = /^(?:then|else|do)$/;
+const AND_OR = /(?:&&|\|\|)[\s\\{]*$/;
+const MAX_OPERATOR_GAP = 40;
+
 function assignmentsOfShell({ text, parts }: ScriptShell, standIn: StandIn): Assignment[] {
   const commands = parts.flatMap(
     ({ start, end }) => parseScript(text.slice(0, end), start, standIn).commands,
   );
-  return [...commands.flatMap(assignmentsOf), ...testedVariables(text)];
+  const assignments: Assignment[] = [];
+  let openConditions = 0;
+  for (const command of commands) {
+    const keyword = command
+      .map((word) => word.text.text)
+      .find((word) => !BEFORE_KEYWORD.test(word));
+    if (keyword === 'fi' || keyword === 'esac') openConditions = Math.max(0, openConditions - 1);
+
+    const start = command[0]?.span.start ?? 0;
+    const before = text.slice(Math.max(0, start - MAX_OPERATOR_GAP), start);
+    const isConditional = openConditions > 0 || AND_OR.test(before);
+    for (const each of assignmentsOf(command)) assignments.push({ ...each, isConditional });
+    if (keyword === 'if' || keyword === 'case') openConditions += 1;
+  }
+
+  return [...assignments, ...testedVariables(text)];
 }
 
 function assignmentsOf(command: readonly ShellWord[]): Assignment[] {
@@ -118,15 +152,21 @@ function testedVariables(text: string): Assignment[] {
 }
 
 const MAKE_ASSIGNMENT = /^ *(?:(?:export|override) +)?(\w+)[ \t]*(:{0,2}|[?+!])=([^#\r\n]*)/gm;
+const MAKE_CONDITIONAL = /^( *)ifn?(?:eq|def)\b[^]*?(?:^\1endif|(?![^]))/gm;
 
 function assignmentsOfMake(makefile: string, standIn: StandIn): Assignment[] {
+  const conditionals = Array.from(makefile.matchAll(MAKE_CONDITIONAL), ({ 0: block, index }) => ({
+    start: index,
+    end: index + block.length,
+  }));
   return Array.from(
     makefile.matchAll(MAKE_ASSIGNMENT),
-    ([, name = '', sign = '', written = '']) => {
+    ({ 1: name = '', 2: sign = '', 3: written = '', index }) => {
       const value = written
         .trim()
         .replace(/\$[({](\w+)[)}]/g, (_, other: string) => standIn(`$${other}`, true));
-      return { name, value, isOpen: /[?+!]/.test(sign) };
+      const isConditional = conditionals.some((block) => contains(block, index));
+      return { name, value, isOpen: /[?+!]/.test(sign), isConditional };
     },
   );
 }

@@ -125,6 +125,13 @@ export function flagsOfVerb(verb: string): readonly ShellFlag[] {
   return [...(FLAGS_BY_VERB.get(verb) ?? []), ...ALL_FLAGS];
 }
 
+/** Enough of `kubectl events` to find its list. kubectl itself filters by `--types`. Upstream: `kubectl/pkg/cmd/events`. */
+export const EVENTS_FLAGS: readonly ShellFlag[] = [
+  ...KUBECTL_GET_FLAGS.filter(({ name }) => !/selector|raw|sort-by/.test(name)),
+  valued('--for'),
+  ignoredFlag('--types', 'text'),
+];
+
 /** Enough of `kubectl delete` to find its list. Upstream: `kubectl/pkg/cmd/delete`. */
 export const DELETE_FLAGS: readonly ShellFlag[] = [
   ...KUBECTL_GET_FLAGS.filter(

@@ -38,6 +38,7 @@ export function openQueryFile(
       panel,
       progress: (_, work) => work({ token: CancellationToken.None, report: ignore }),
       tell: ignore,
+      warn: ignore,
       makeSource: () => new CancellationTokenSource(),
       now: () => Date.now(),
     });

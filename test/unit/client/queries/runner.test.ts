@@ -39,6 +39,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
   const links: unknown[] = [];
   const given: GivenQuery[] = [];
   const bar = new FakeSource();
+  const warn = vi.fn<(text: string) => void>();
   const tell = vi.fn<(sentence: string) => void>();
   const marks = { clear: vi.fn(), mark: vi.fn() };
   const progress = vi.fn((_: string, work: (shown: Shown) => Promise<void>) =>
@@ -77,6 +78,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
       },
     },
     marks,
+    warn,
     tell,
     panel: { runQuery: (each) => given.push(each) },
     progress,
@@ -94,6 +96,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     bar,
     marks,
     tell,
+    warn,
     progress,
     ask,
     connection,
@@ -455,6 +458,33 @@ describe('all queries of a file', () => {
 
     await runner.beside({ file, index: 1 });
     expect(server.lists).toHaveLength(2);
+    expect(pages[1]?.at(-1)).toContain('Warning: A command above this query switches');
+  });
+
+  it('warn only below a switch, in the results and for the panel', async () => {
+    const { runner, pages, warn } = setup();
+    const written = fileOf(request(), null, request());
+    const queries = written.queries.map((each) =>
+      each.request ? each : { ...each, changesTarget: true as const },
+    );
+    const file = { ...written, queries };
+    await runner.beside({ file, index: 0 });
+    await runner.inPanel({ file, index: 0 });
+    expect(pages[0]?.at(-1)).not.toContain('Warning');
+    expect(warn).not.toHaveBeenCalled();
+
+    await runner.beside({ file, index: 2 });
+    await runner.inPanel({ file, index: 2 });
+    expect(pages[1]?.at(-1)).toMatch(/\nWarning: .* so the query uses prod\.\n/);
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('so the query uses prod.'));
+  });
+
+  it("show the editor's warning about a flag above the rows", async () => {
+    const { runner, pages } = setup();
+    const written = fileOf(request());
+    const queries = written.queries.map((each) => ({ ...each, warnings: ['--as has no effect.'] }));
+    await runner.all({ ...written, queries });
+    expect(pages[0]?.at(-1)).toMatch(/### .*\nWarning: --as has no effect\.\n/);
   });
 
   it('name the queries that did not run, in the results and in a notification', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { openQueries } from '#selectors/language/openDocument';
 import { brief, faults, fixed, found, nothing, open, request } from './support';
 
 const pods = { ...nothing, resource: 'pods', namespace: 'web', limit: '500', paging: 'toEnd' };
@@ -210,7 +211,7 @@ describe('kubectl get', () => {
     ['kubectl get pods -A && kubectl get svc', '&', 'kubectl get pods -A'],
     ['kubectl get pods -A -l app=x; kubectl get svc', ';', 'kubectl get pods -A -l app=x'],
   ])('rejects a second command on the line: %s', (text, at, kept) => {
-    const message = `Only the command before ${at} is run: remove the rest.`;
+    const message = `This line does not run, since a query is one command: remove everything from ${at} on.`;
     expect(faults(text)).toEqual([['query', at, message]]);
     expect(request(text)).toBeUndefined();
     expect(fixed(text, 'Remove')).toBe(kept);
@@ -391,4 +392,13 @@ describe('a fix that deletes part of a shell word', () => {
   ])('leaves no empty quotes: %j', (text, title, wanted) => {
     expect(fixed(text, title)).toBe(wanted);
   });
+});
+
+it('keeps the warning about --as with its own query, for the results', () => {
+  const text = 'kubectl get pods --as=ann\nkubectl get pods -o wide\n';
+  const queries = openQueries({ uri: 'a.etcdlist', text }, {}).queries();
+  expect(queries.map(({ warnings }) => warnings)).toEqual([
+    ['--as has no effect in a query. The query uses the open connection.'],
+    undefined,
+  ]);
 });

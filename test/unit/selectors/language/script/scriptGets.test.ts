@@ -29,6 +29,16 @@ describe('a kubectl get of a script', () => {
     ["echo dock | xargs -n 1 sh -c 'kubectl get pods -n $0'", [IN_UNKNOWN]],
     ['kubectl get pods -n {{ space }}', [IN_UNKNOWN]],
     ['kubectl get --raw "/api/v1/namespaces/$1/pods"', ['--raw=/api/v1/namespaces/UNKNOWN/pods']],
+    ['kubectl events -A --types=Warning', ['events --all-namespaces']],
+    [
+      'kubectl -n dock events --for "po/$1"',
+      [
+        'events --namespace=dock --field-selector=involvedObject.kind=Pod,involvedObject.name=UNKNOWN',
+      ],
+    ],
+    ['kubectl events --for "$1"', ['events --field-selector=involvedObject.name=UNKNOWN']],
+    ['kubectl events $more', [FLAGS]],
+    ['"${KUBECTL[@]}" get pods', [FLAGS]],
     ['kubectl get "$1" -A', ['its resource is a variable']],
     ['kubectl get pods "$@"', [FLAGS]],
     ['kubectl get pods "${extra[@]}"', [FLAGS]],
@@ -60,6 +70,13 @@ describe('a kubectl get of a script', () => {
     ['NS=${1:-dock}', IN_UNKNOWN],
     ['NS=dock*', IN_UNKNOWN],
     ['[ -z "$NS" ] && NS=dock', IN_UNKNOWN],
+    ['if [ -n "$1" ]; then\n  NS=dock\nfi', IN_UNKNOWN],
+    ['if a; then if b; then :; fi; NS=dock; fi', IN_UNKNOWN],
+    ['case "$1" in\n  a) NS=dock ;;\nesac', IN_UNKNOWN],
+    ['test -f a || NS=dock', IN_UNKNOWN],
+    ['if a; then :; fi; NS=dock', IN_DOCK],
+    ['case "$1" in a) : ;; esac; NS=dock', IN_DOCK],
+    ['a && b; NS=dock', IN_DOCK],
   ])('takes its namespace from %j', (before, expected) =>
     expect(queries(`${before}\nkubectl get pods -n "$NS"`)).toEqual([expected]),
   );
@@ -74,6 +91,8 @@ describe('a kubectl get of a script', () => {
     ['IN=""; IN="-A"; IN="-n $2"; kubectl get pods $IN', IN_UNKNOWN],
     ['IN="-A"; IN="-n a -l b"; kubectl get pods $IN', FLAGS],
     ['IN="-A"; read -r IN; kubectl get pods $IN', FLAGS],
+    ['if a; then ONLY="-l a=b"; fi; kubectl get pods $ONLY', FLAGS],
+    ['if a; then CLI=kubectl; else CLI=oc; fi; $CLI get pods', 'pods'],
     ['POD=""; POD=""; kubectl get pods $POD', 'pods UNKNOWN'],
   ])('expands the variables of %j', (script, expected) =>
     expect(queries(script)).toEqual([expected]),
@@ -111,6 +130,87 @@ describe('a kubectl get of a script', () => {
   ])('knows whether %j may read another cluster', (script, elsewhere) =>
     expect(readScript(script, 'shellscript').gets).toMatchObject([{ elsewhere }]),
   );
+});
+
+it("does not know a Makefile's variable that is set behind a condition", () => {
+  const rule = 'a:\n\tkubectl get pods -n $(NS)\n';
+  expect(queries(`ifdef A\nNS = dock\nendif\n${rule}`, 'makefile')).toEqual([IN_UNKNOWN]);
+  expect(queries(`ifdef A\nB = c\nendif\nNS = dock\n${rule}`, 'makefile')).toEqual([IN_DOCK]);
+});
+
+it("reads the escaped pipe of a Markdown table's cell as a pipe", () => {
+  const row = '| warnings | `kubectl get pods -n dock \\| grep a` |';
+  expect(queries(row, 'markdown')).toEqual([IN_DOCK]);
+});
+
+describe('a list without a price', () => {
+  /** The lines that are named, each with its reason. */
+  const named = (...lines: string[]): string[] =>
+    readScript(lines.join('\n'), 'shellscript').otherLists.map(
+      ({ line, whyNot }) => `${line}: ${whyNot}`,
+    );
+
+  it.each([
+    ['kubectl describe node a', 'can list Events'],
+    ['kubectl describe pods --show-events=false', 'describe lists objects'],
+    ['kubectl logs -f -lapp=web', 'logs lists objects'],
+    ['kubectl wait --for=condition=Ready pods --all', 'wait lists objects'],
+    ['kubectl exec deploy/web -- date', 'exec lists objects'],
+    ['kubectl drain "$node"', 'drain lists objects'],
+    ['kubectl rollout restart deploy -n dock', 'rollout lists objects'],
+    ['kubectl apply --prune -l a=b -f .', 'apply lists objects'],
+    ['sh -c "kubectl top pods"', 'top lists objects'],
+    ['sudo kubectl "${args[@]}"', 'its command is a variable'],
+    ['a && RUN="kubectl get pods"; $RUN', 'its command is a variable'],
+  ])('is named for %s', (line, reason) => {
+    expect(named(line)).toEqual([expect.stringContaining(reason)]);
+  });
+
+  it.each([
+    'kubectl logs pod/web --all-containers',
+    'kubectl exec web -- ls -l',
+    'kubectl apply -l a=b -f .',
+    'kubectl run web -l a=b --image=none',
+    'kubectl rollout restart deploy web',
+    'cp kubectl "$dir"',
+    'command kubectl',
+  ])('is not seen in %s', (line) => expect(named(line)).toEqual([]));
+
+  it.each([
+    ['kc() { kubectl --context far "$@"; }', 'if ! kc get events -A; then :; fi', 'function kc'],
+    ['kc() { kubectl -n "$1" "${@:2}"; }', 'n=$(retry 3 kc dock get pods)', 'function kc'],
+    ['kc() { local all=("$@"); kubectl "${all[@]}"; }', 'kc get pods', 'function kc'],
+    ['kg() { kubectl get "$@"; }', 'kg pods -A', 'function kg'],
+    ['kc() { kubectl "$@"; }', 'kc logs -l a=b', 'function kc'],
+    ['kc() { kubectl "$@"; }', 'kc $command', 'function kc'],
+    ['kubectl() { command kubectl -n dock "$@"; }', 'kubectl get pods', 'function kubectl'],
+    ['KC=(kubectl -n dock)', '"${KC[@]}" get events', 'array KC'],
+    ['list=(kubectl get pods); list+=(-A)', '${list[*]}', 'array list'],
+  ])('is named, and not priced, for a call of %s', (definition, call, title) => {
+    expect(named(definition, call)).toContain(`2: it runs kubectl through the ${title}`);
+    expect(
+      queries(`${definition}\n${call}`).filter(
+        (query) => query !== FLAGS && !query.includes('variable'),
+      ),
+    ).toEqual([]);
+  });
+
+  it('is named for a function that calls a later one', () => {
+    const lines = ['dock() { kc -n dock "$@"; }', 'kc() { kubectl "$@"; }', 'dock describe pods'];
+    expect(named(...lines)).toEqual([expect.stringMatching(/^3: .*list Events/)]);
+  });
+
+  it('is not seen in calls that list nothing, and a literal get in a function keeps its price', () => {
+    const lines = [
+      'kc() { kubectl "$@"; }',
+      'etcdctl() { kubectl exec etcd -- etcdctl "$@"; }',
+      'pods() { kubectl get pods -n "$1"; }',
+      'export -f kc',
+      'kc apply -f a.yaml; etcdctl get /; pods dock; echo kc get',
+    ];
+    expect(named(...lines)).toEqual([]);
+    expect(queries(lines.join('\n'))).toEqual([IN_UNKNOWN]);
+  });
 });
 
 it('gives a function the loop and the cluster of its calls', () => {
