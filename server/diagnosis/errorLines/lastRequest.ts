@@ -57,7 +57,7 @@ function requestOfLine(line: string): LoggedPath | undefined {
   const start = line.indexOf(request.uri);
   const before = line.slice(0, start);
   if (IN_PATH.test(before) && !IN_URL.test(before)) return undefined;
-  if (SELF_LINK.test(before) || IN_CODE.test(before)) return undefined;
+  if (SELF_LINK.test(before)) return undefined;
 
   // The group of a custom resource has a dot.
   const { group, resource } = request.objectRef;
@@ -66,7 +66,7 @@ function requestOfLine(line: string): LoggedPath | undefined {
 
   const verb = WRITING.test(before) ? 'write' : request.verb;
   const after = line.slice(start + request.uri.length);
-  return { ...request, verb, isPartial: isPartial(request.uri, after) };
+  return { ...request, verb, isPartial: IN_CODE.test(before) || isPartial(request.uri, after) };
 }
 
 /** Such as `/:name`, `=%d` or `=${name}`, in source code or in a route. */

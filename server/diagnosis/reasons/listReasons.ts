@@ -16,7 +16,8 @@ export const LIST_REASONS: readonly Reason[] = [
       /too old resource ?version|resource ?version (?:is |was )?too old|revision (?:has been|is|was|already) compacted/i,
     title: () => 'the server no longer has the requested revision',
     meaning: 'An informer then lists again, which is harmless unless it happens often.',
-    advice: 'If it repeats, make the client list again after a 410, and watch with bookmarks.',
+    advice:
+      "If it repeats, make the client list again after a 410, and watch with bookmarks. Watch from a list's resourceVersion: an object's is that of its last write.",
   },
   {
     id: 'revision-too-new',
@@ -32,10 +33,21 @@ export const LIST_REASONS: readonly Reason[] = [
     id: 'stream-unsupported',
     fault: 'client',
     isHarmless: true,
-    line: /(?:unknown method|does not support) RangeStream|RangeStream (?:not implemented|is not supported)|a watch stream was requested by the client but/,
+    line: /(?:unknown method|does not support) RangeStream|RangeStream (?:not implemented|is not supported)/,
     title: () => 'the server cannot send the list as a stream',
     meaning: 'This is harmless if the caller reads pages instead, as Kubernetes and client-go do.',
     advice: 'If the list fails, ask for pages. RangeStream needs etcd 3.7.',
+  },
+  {
+    id: 'watch-progress-off',
+    fault: 'apiServer',
+    line: /a watch stream was requested by the client but/,
+    quote: /RequestWatchProgress is disabled/,
+    title: () => "the API server cannot use etcd's progress requests",
+    meaning:
+      'It needs them to stream a list as a watch, and to serve consistent lists from its watch cache. Without them, those lists read etcd.',
+    advice:
+      'Check that the API server reaches every member of etcd, and that each runs at least 3.4.31 or 3.5.13.',
   },
   {
     id: 'watch-list-off',

@@ -15,10 +15,16 @@ const SELECTS =
   /^(?:-l|--(?:field-)?selector(?:=|$)|(?:-A|--all|--all-namespaces|--prune)(?:=true)?$)/;
 /** Their `-l` sets labels or filters files, or they read no objects. */
 const NEVER_SELECTS = /^(?:apply|auth|config|create|expose|kustomize|run)$/;
-const ALWAYS_LISTS = /^(?:drain|top|cluster-info dump|rollout (?:history|undo))(?: |$)/;
+const ALWAYS_LISTS = /^(?:drain|top|cluster-info|rollout (?:history|undo))(?: |$)/;
 /** Given a workload or a Service, these list its Pods to choose one. */
 const CHOOSES_POD = /^(?:attach|exec|logs|port-forward) (?!(?:po|pods?)\/)[\w.]+\//;
 const TYPE_WITHOUT_NAME = /^(?:edit|rollout \w+) [a-z.,]+$/;
+
+/** kubectl's own commands, and those of oc that list nothing. Any other is a plugin. */
+const KNOWN_VERB =
+  /^(?:annotate|api-resources|api-versions|apply|attach|auth|autoscale|certificate|completion|config|cordon|cp|create|debug|delete|diff|edit|exec|explain|expose|help|kustomize|label|login|logout|logs|options|patch|plugin|port-forward|project|proxy|replace|rollout|rsh|run|scale|set|taint|uncordon|version|wait|whoami)$/;
+
+export const isKnownVerb = (verb: string): boolean => KNOWN_VERB.test(verb);
 
 /** The arguments that kubectl reads itself. Those behind `--` are a container's command. */
 export function ownArguments(words: readonly ShellWord[]): readonly ShellWord[] {

@@ -7,7 +7,7 @@ import { EVENTS_FLAGS, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
 import { kubectlIndex, placeholderTest } from '../shell/kubectlSelectors';
 import { normalizeLineBreaks } from '../yaml/templates';
 import { queriesOfGet, type GetQueries } from './getQueries';
-import { commandWords, findOtherList, type OtherList } from './otherLists';
+import { commandWords, findOtherList, isKnownVerb, type OtherList } from './otherLists';
 import { findCommands, textOf, wordAt, type ScriptCommand } from './scriptCommands';
 import { findShell, type ScriptKind, type ScriptShell } from './scriptShell';
 import { findVariables, SOME_VALUE } from './scriptVariables';
@@ -118,7 +118,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
       const list = kubectl < 0 ? undefined : findOtherList(own);
       others.push({ ...place, lastLine: lineOf(span.end), list });
     } else {
-      const list = verb ? findOtherList(own) : findUnknownCommand(words.slice(0, at), flags);
+      const list = findOtherList(own) ?? findUnknownCommand(words.slice(0, at), flags, verbText);
       if (list) otherLists.push({ line: place.line, ...list });
     }
   }
@@ -134,13 +134,16 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
 const RUNS_PROGRAM =
   /^(?:if|then|elif|else|do|while|until|!|time|timeout|sudo|env|exec|eval|command|xargs|minikube|microk8s|k3s|\w+=.*|\d+\w?)$/s;
 
-/** Names a kubectl whose verb is a variable, since that may be `get`. */
+/** Names a kubectl whose verb is a variable or a plugin, since either may list. */
 function findUnknownCommand(
   before: readonly ShellWord[],
   { operands }: ParsedFlags,
+  verb: string | undefined,
 ): OtherList | undefined {
   const isRun = before.every((word) => RUNS_PROGRAM.test(textOf(word)));
-  return isRun && operands.length > 0 ? { whyNot: 'its command is a variable' } : undefined;
+  if (!isRun || operands.length === 0) return undefined;
+  if (verb === undefined) return { whyNot: 'its command is a variable' };
+  return isKnownVerb(verb) ? undefined : { whyNot: 'its command may be a plugin, whose requests we do not know' };
 }
 
 const PASSES_WORDS = /(?:^|\/)(?:xargs|parallel)$/;
@@ -192,9 +195,9 @@ function findElsewhere(
   return name ? { by: 'context', name } : undefined;
 }
 
-/** kubectl by any of its usual names, up to a `get`, `describe` or `events` of the same command. */
+/** kubectl by any of its usual names, up to a verb of the same command that lists. */
 const MENTION =
-  /(?:kubectl|KUBECTL|(?<![\w-])(?:oc|k|kc|kctl)(?= )|\$[({]?(?:[kK]|OC|oc))(?:(?!kubectl)[^|;&\n]|(?<=\\\r?)\n){0,300}?\s(get(?![\w-])|describe(?= )|(?<=(?:kubectl|\boc|\bk) )events\b)/g;
+  /(?:kubectl|KUBECTL|(?<![\w-])(?:oc|k|kc|kctl)(?= )|\$[({]?(?:[kK]|OC|oc))(?:(?!kubectl)[^|;&\n]|(?<=\\\r?)\n){0,300}?\s(get(?![\w-])|describe(?= )|(?:delete|logs|wait)(?= .{0,200} (?:-l|--all) )|(?<=(?:kubectl|\boc|\bk) )events\b)/g;
 
 /** Where each mention begins, unless its verb is at one of the offsets in `verbs`. */
 function findMentions(text: string, verbs: ReadonlySet<number>): number[] {

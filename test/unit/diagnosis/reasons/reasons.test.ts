@@ -191,6 +191,7 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['revision-too-new', '', line('Error: etcdserver: mvcc: required revision is a future revision')],
   ['stream-unsupported', '', line('rpc error: code = Unimplemented desc = unknown method RangeStream for service etcdserverpb.KV')],
   ['stream-unsupported', '', line('rpc error: code = Unimplemented desc = RangeStream is not supported by the gRPC proxy')],
+  ['watch-progress-off', '', line('a watch stream was requested by the client but the required storage feature RequestWatchProgress is disabled')],
   ['watch-list-off', '', line('ListOptions.meta.k8s.io "" is invalid: sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled')],
   ['invalid-continue-token', '', line('Error from server (BadRequest): invalid continue token: continue key is not valid: illegal base64 data at input byte 4')],
   ['unsupported-field', 'spec.color', line('Error from server (BadRequest): Unable to find "/v1, Resource=pods" that match label selector "", field selector "spec.color=red": field label not supported: spec.color')],

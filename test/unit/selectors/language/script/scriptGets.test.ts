@@ -156,6 +156,8 @@ describe('a list without a price', () => {
     ['kubectl logs -f -lapp=web', 'logs lists objects'],
     ['kubectl wait --for=condition=Ready pods --all', 'wait lists objects'],
     ['kubectl exec deploy/web -- date', 'exec lists objects'],
+    ['kubectl cluster-info', 'cluster-info lists objects'],
+    ['kubectl tree deploy web', 'may be a plugin'],
     ['kubectl drain "$node"', 'drain lists objects'],
     ['kubectl rollout restart deploy -n dock', 'rollout lists objects'],
     ['kubectl apply --prune -l a=b -f .', 'apply lists objects'],
@@ -193,6 +195,11 @@ describe('a list without a price', () => {
         (query) => query !== FLAGS && !query.includes('variable'),
       ),
     ).toEqual([]);
+  });
+
+  it('is a mention if it is in a text that may be run later', () => {
+    const { mentions } = readScript('later+=("kubectl delete jobs -l a=b")', 'shellscript');
+    expect(mentions).toMatchObject([{ line: 1 }]);
   });
 
   it('is named for a function that calls a later one', () => {
