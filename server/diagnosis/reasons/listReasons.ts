@@ -18,6 +18,7 @@ export const LIST_REASONS: readonly Reason[] = [
     meaning: 'An informer then lists again, which is harmless unless it happens often.',
     advice:
       "If it repeats, make the client list again after a 410, and watch with bookmarks. Watch from a list's resourceVersion: an object's is that of its last write.",
+    nextStep: 'If it repeats, make the client list again after a 410, and watch with bookmarks.',
   },
   {
     id: 'revision-too-new',
@@ -47,7 +48,7 @@ export const LIST_REASONS: readonly Reason[] = [
     meaning:
       'It needs them to stream a list as a watch, and to serve consistent lists from its watch cache. Without them, those lists read etcd.',
     advice:
-      'Check that the API server reaches every member of etcd, and that each runs at least 3.4.31 or 3.5.13.',
+      'Check that the API server reaches each member of etcd, and that all run 3.4.31, 3.5.13 or later.',
   },
   {
     id: 'watch-list-off',

@@ -143,7 +143,10 @@ function findUnknownCommand(
   const isRun = before.every((word) => RUNS_PROGRAM.test(textOf(word)));
   if (!isRun || operands.length === 0) return undefined;
   if (verb === undefined) return { whyNot: 'its command is a variable' };
-  return isKnownVerb(verb) ? undefined : { whyNot: 'its command may be a plugin, whose requests we do not know' };
+
+  return isKnownVerb(verb)
+    ? undefined
+    : { whyNot: 'its command may be a plugin, whose requests we do not know' };
 }
 
 const PASSES_WORDS = /(?:^|\/)(?:xargs|parallel)$/;
