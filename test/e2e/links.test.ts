@@ -25,4 +25,26 @@ describeVSCode([newestVSCode], { name: 'links', settings }, (workbench) => {
     await panel.follow('Back');
     expect(await asked()).toBe(pods);
   });
+
+  it('goes back to the pages, the filter, the sort and the row that were left', async () => {
+    const panel = await ListPanel.open(workbench());
+    const names = () => panel.grid.locator('.grid-body .cell.name').allTextContents();
+    const selected = () => panel.grid.locator('.row.active .cell.name').textContent();
+    await panel.run({ resource: 'pods', namespace: '', labels: '', limit: '20' });
+    await panel.follow('Next page');
+    await panel.field('Filter').fill('!pending');
+    await panel.frame.getByText(/^\d+ of 40 rows$/).waitFor();
+    await panel.grid.getByRole('button', { name: 'NAME', exact: true }).dblclick();
+    await panel.grid.locator('[aria-sort=descending]').waitFor();
+    await panel.grid.press('ArrowDown');
+    const left = { names: (await names()).slice(0, 3), selected: await selected() };
+    await panel.follow('Show Events');
+    await panel.follow('Back');
+    await expect.poll(selected).toBe(left.selected);
+    expect((await names()).slice(0, 3)).toEqual(left.names);
+    expect(await panel.field('Filter').inputValue()).toBe('!pending');
+    await panel.follow('Next page');
+    await panel.footerSays(/^60 rows/);
+    await panel.field('Filter').fill('');
+  });
 });

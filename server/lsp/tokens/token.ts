@@ -56,8 +56,16 @@ async function decodeToken(
 
   const { start, resourceVersion } = accepted;
   const pasted = ifFits(start, listOfUrl(text, found, connection));
+  const ofText = pasted ?? ifFits(start, request && queryList(request, connection));
+
+  // The key is that of the list which the text names.
+  const place = ofText && {
+    resumesAt: explainToken(found.token, ofText.prefix).resumesAt,
+    listed: listText(ofText),
+    isListOfText: true,
+  };
   if (!askEtcd || connection === undefined || resourceVersion < 0n) {
-    return { ...facts, ...compareLists(start, list, pasted) };
+    return { ...facts, ...compareLists(start, list, pasted), ...place };
   }
 
   // If the start is escaped, only the revision can be checked.
@@ -67,7 +75,7 @@ async function decodeToken(
     : { prefix: (pasted ?? ifFits(start, list))?.prefix, guess: pasted === undefined };
   const { check, guessed } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
   const origin = pasted ?? tokenList(guessed ?? '', '', connection);
-  return { ...facts, ...compareLists(start, list, origin), onEtcd: check };
+  return { ...facts, ...compareLists(start, list, origin), ...place, onEtcd: check };
 }
 
 function shownToken(
@@ -120,7 +128,7 @@ function encodeToken(
  * list that has a token (rule N1).
  */
 function queryList(
-  { resource, namespace }: DecodeTokenParams | EncodeTokenParams,
+  { resource, namespace }: Pick<DecodeTokenParams, 'resource' | 'namespace'>,
   connection: OpenConnection | undefined,
 ): TokenList | undefined {
   return tokenList(resource.trim() === '' ? 'pods' : resource.trim(), namespace, connection);

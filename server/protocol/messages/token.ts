@@ -29,6 +29,8 @@ export interface TokenFacts {
   readonly repaired?: string;
   /** The list that `resumesAt` is for, such as `pods in namespace web`. */
   readonly listed?: string;
+  /** The pasted text names that list. Otherwise it is the one that the request gave. */
+  readonly isListOfText?: boolean;
   /** Warns that the token is from another scope or resource than the query. */
   readonly otherList?: string;
   /** Absent if etcd was not asked. */

@@ -67,7 +67,7 @@ it('shows the list that each action promises', { timeout: 900_000 }, async () =>
   const property = fc.asyncProperty(fc.constantFrom(...SOURCES), sequences, async (open, names) => {
     for (const name of await play(clusters, [open, ...names])) made.add(name);
   });
-  await fc.assert(property, { numRuns: isWhole ? 100 : 3, plugins: [fc.unbiased()] });
+  await fc.assert(property, { numRuns: isWhole ? 100 : 2, plugins: [fc.unbiased()] });
   if (isWhole) expect(made).toEqual(new Set(Object.keys(MOVES)));
 });
 

@@ -47,6 +47,10 @@ describe.skipIf(noBrowser)('a pinned run', () => {
 
   it('stands beside the next run, with the difference and its pages as outlines', async () => {
     const panel = await pinFirstRun();
+    panel.host.list = async (...args) => {
+      const done = await data.threePages(...args);
+      return { ...done, total: { ...done.total, continue: '' } };
+    };
     await panel.textbox('namespace').fill('web');
     await panel.textbox('namespace').press('Enter');
     await panel.page.getByText('Difference').waitFor();
@@ -62,6 +66,14 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     expect(await panel.page.locator('.pinned-runs > :first-child').innerText()).toBe(
       'The pinned run returned 100 objects, and this one 7.',
     );
+  });
+
+  it('has no difference to a run that ends before its rows do', async () => {
+    const panel = await pinFirstRun();
+    await panel.textbox('namespace').fill('web');
+    await panel.textbox('namespace').press('Enter');
+    await panel.page.getByText('The runs are not compared').waitFor();
+    expect((await rowsOf(panel)).map(([name]) => name)).toEqual(['Pinned', 'Now']);
   });
 
   async function runWithOffer(): Promise<Panel> {

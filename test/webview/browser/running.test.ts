@@ -415,8 +415,8 @@ describe.skipIf(noBrowser)('running a list', () => {
           });
         });
       await panel.page.keyboard.press('Enter');
-      await focusOn('Run');
-      await panel.page.keyboard.press('Enter');
+      await focusOn(name);
+      await panel.press('Run');
       await until(() => ends.length === 1);
       ends[0]?.();
       await says('7 rows · more may follow');

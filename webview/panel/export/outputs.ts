@@ -7,7 +7,8 @@ import { attempt, reportOtherConnection } from '../failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { lacksToken } from '../run/shownList';
-import { clusterKey, wholeEtcdCost, type Run } from '../run/run';
+import { sourceText } from '../query/sourceChoices';
+import { clusterKey, handleOfRun, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
 import type { CopiedTable } from './tableText';
 import { connectFirst, noCommand, tokenNotStored } from '../texts';
@@ -53,10 +54,19 @@ export class Outputs {
   }
 
   async saveQuery(): Promise<void> {
+    const { run, status } = this.store.state;
+    const { source, name } = run ? handleOfRun(run) : takeHandle(status);
+
     // A query file can name a context, but no other source.
-    const namesSource = this.store.state.run?.source?.kind === 'context';
-    const text = (await this.commandsOfRun(namesSource))?.queryFile;
-    if (text) await attempt(this.store, () => this.rpc.call('saveQuery', { text }));
+    const text = (await this.commandsOfRun(run?.source?.kind === 'context'))?.queryFile;
+    if (!text) return;
+
+    const [title, ...lines] = text.split('\n');
+    const isNamedByFlag = source?.kind === 'context' && source.kubeconfig === undefined;
+    if (source && !isNamedByFlag) lines.unshift(`# Saved from ${sourceText(source, name)}.`);
+    await attempt(this.store, () =>
+      this.rpc.call('saveQuery', { text: [title, ...lines].join('\n') }),
+    );
   }
 
   private requireCommand(which: keyof QueryCommands, what: string): boolean {
@@ -149,6 +159,7 @@ function writeClipboard(texts: Readonly<Record<string, string>>): boolean {
   };
 
   document.addEventListener('copy', write);
+  // oxlint-disable-next-line typescript/no-deprecated -- nothing else makes a copy event
   document.execCommand('copy');
   document.removeEventListener('copy', write);
   return isWritten;

@@ -53,7 +53,7 @@ export function intendedByEntry(
 }
 
 /** Names a source with its kind, since a context and an etcd may have the same name. */
-function sourceText({ kind }: SourceId, name: string): string {
+export function sourceText({ kind }: SourceId, name: string): string {
   return kind === 'demo' ? 'the demo cluster' : `the ${kind} "${cellText(name)}"`;
 }
 

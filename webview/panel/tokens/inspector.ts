@@ -115,18 +115,24 @@ export class TokenInspector {
     else if (text.trim() !== '') this.questions.request(text);
   }
 
-  private ask(question: TokenForm | string, cancellation: CancellationToken): Promise<TokenFacts> {
+  private async ask(
+    question: TokenForm | string,
+    cancellation: CancellationToken,
+  ): Promise<TokenFacts> {
     const { query, run, status, token } = this.store.state;
-    const { resource, namespace } = { ...query, ...token.origin };
-    if (typeof question !== 'string') {
-      return this.rpc.call('encodeToken', { ...question, resource, namespace });
-    }
 
+    // An edit replaces the pasted text, and so the URL that named the token's list.
+    const request = typeof question === 'string' ? null : token.request;
+    const { resource, namespace } = { ...query, ...request, ...token.origin };
     const askEtcd = status.state === 'connected' && !isRunning(run);
-    return this.rpc.call(
-      'decodeToken',
-      { text: question, resource, namespace, askEtcd },
-      cancellation,
-    );
+    const decode = (text: string): Promise<TokenFacts> =>
+      this.rpc.call('decodeToken', { text, resource, namespace, askEtcd }, cancellation);
+    if (typeof question === 'string') return decode(question);
+
+    const facts = await this.rpc.call('encodeToken', { ...question, resource, namespace });
+    if (!askEtcd || facts.verdict !== 'ok') return facts;
+
+    const { onEtcd } = await decode(facts.token);
+    return { ...facts, ...(onEtcd && { onEtcd }) };
   }
 }

@@ -48,6 +48,18 @@ describe('tokens', () => {
     });
   });
 
+  it.each([
+    `https://k/api/v1/configmaps?limit=5&continue=${token}`,
+    `list configmaps -A --limit=5 --continue=${token}`,
+  ])("resume at a key of their request's resource, not the query's: %s", async (text) => {
+    const params = { text, resource: 'pods', namespace: '', askEtcd: false };
+    expect(await client.request('etcdList/decodeToken', params)).toMatchObject({
+      resumesAt: '/registry/configmaps/web/a\\x00',
+      listed: 'configmaps in all namespaces',
+      isListOfText: true,
+    });
+  });
+
   it('are encoded from edited fields', async () => {
     const encode = (extra: object) =>
       client.request('etcdList/encodeToken', {

@@ -9,6 +9,7 @@ it.each([
   '--field-selector=a=b',
   '--token=s3cret',
   '-A',
+  'k get pods',
   'k get pods --token=s3cret',
   'X=$(kubectl get pods --token s3cret)',
 ])('takes over the paste of %s', (text) => {
@@ -25,6 +26,7 @@ it.each([
   'tool in ( curl , kubectl )',
   'list in (a,b)',
   'oc = yes',
+  'k in (get, list)',
   'tier in prod',
   'tier notin (a, b), app=web',
   'app: nginx',

@@ -124,6 +124,8 @@ export function TokenTab(view: ViewProps): VNode {
   const { token, run, ready } = state;
   const { failure, origin } = token;
 
+  const isOwnList = origin !== null || token.request !== null || token.facts?.isListOfText === true;
+
   // The previous token's details are hidden while the fields are invalid.
   const facts = failure ? null : token.facts;
 
@@ -179,7 +181,7 @@ export function TokenTab(view: ViewProps): VNode {
           {facts && facts.verdict !== 'credential' && (
             <div class="token-result">
               {facts.resumesAt !== '' &&
-                factsTable('Token details', [resumeRow(facts, origin !== null), requestRow(state)])}
+                factsTable('Token details', [resumeRow(facts, isOwnList), requestRow(state)])}
               {actionsOf(facts, view)}
             </div>
           )}

@@ -190,12 +190,12 @@ describe('kubectl get', () => {
     [
       'kubectl get pods -A -l app=$APP',
       '$',
-      'Replace $APP with its value: a query file has no variables.',
+      'Replace $APP with its value: a query has no variables.',
     ],
     [
       'kubectl get pods -A -l "app=$(cat name)"',
       '$',
-      'A query file does not replace $ as a shell does: write the value, or put it in single quotes.',
+      'A query does not replace $ as a shell does: write the value, or put it in single quotes.',
     ],
     ['kubectl get pods -n a/b', 'a/b', `invalid namespace "a/b": [may not contain '/']`],
     ['kubectl get pods a%b -n web', 'a%b', `invalid resource name "a%b": [may not contain '%']`],
