@@ -56,7 +56,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     ];
   }
 
-  /** Reads the kubeconfig again, and everything that is expanded or that a context refused. */
+  /** Reads the kubeconfig again, everything that is expanded, and what the open files need. */
   async refresh(): Promise<void> {
     await Promise.all([this.refreshRows(), this.setup.connections.contexts.find(true)]);
   }
@@ -71,8 +71,8 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
         .catch(() => undefined);
     }
 
-    // This brings the members' errors up to date. The rows need not wait for it.
-    if (status.state === 'connected' && status.source.kind === 'etcd') {
+    // This brings the members' errors and the open files up to date. The rows need not wait for it.
+    if (status.state === 'connected' && status.source.kind !== 'context') {
       this.setup.lsp.request('etcdList/probe', { handle: this.handle }).catch(() => undefined);
     }
 

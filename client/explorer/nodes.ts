@@ -142,6 +142,7 @@ function openState({
   members,
   coverage,
   unreachable,
+  notReady,
   damage,
   kubernetesVersion,
 }: Extract<ConnectionStatus, { state: 'connected' }>): Pick<
@@ -149,6 +150,7 @@ function openState({
   'description' | 'hasWarning'
 > {
   if (unreachable) return { description: 'unreachable', hasWarning: true };
+  if (notReady) return { description: 'not ready', hasWarning: true };
   if (damage !== undefined) return { description: 'damaged', hasWarning: true };
   if (kubernetesVersion) return { description: `Kubernetes ${plainText(kubernetesVersion)}` };
 
@@ -175,9 +177,9 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
   const nodes = stored.map((each): StoredNode => ({
     kind: 'resource',
     namespace: '',
-    countedAt: Date.now(),
     ...each,
-    ...(!hasKeys && { prefix: '' }),
+    // An API server does not say when it counted.
+    ...(hasKeys ? { countedAt: Date.now() } : { prefix: '' }),
   }));
   const others = nodes.filter((node) => !isOfApiServer(node));
   const largest = others

@@ -112,6 +112,7 @@ function stateText(status: Connected): StateText {
   if (!isServer(status)) return { icon: '', short: 'snapshot', long: 'snapshot' };
   if (probing) return { icon: '$(loading~spin) ', short: 'checking', long: 'checking' };
   if (unreachable) return { icon: '$(warning) ', short: 'unreachable', long: 'unreachable' };
+  if (status.notReady) return { icon: '$(warning) ', short: 'not ready', long: 'not ready' };
 
   const errors = nameErrors(status.members);
   if (errors !== '') return { icon: '$(warning) ', short: errors, long: errors };
@@ -238,6 +239,7 @@ function stateSentences(status: Connected): readonly string[] {
 
   const mayStream = ['supported', 'unknown'].includes(status.rangeStream.answer);
   return [
+    status.notReady ? notReadySentence(status.notReady) : '',
     ...memberSentences(status),
     serverAnswer(status) ?? `${mixedAnswer(status) ?? upperFirst(tooltipAnswer(status))}.`,
     mayStream ? WHAT_STREAMS : '',
@@ -249,6 +251,10 @@ function stateSentences(status: Connected): readonly string[] {
 function snapshotSentences({ damage = '', noChecksum = '', writeTime }: Connected): string[] {
   const time = writeTime && `${asSentence(writeTime)} Ages include the time since then.`;
   return [damage, time ?? '', noChecksum];
+}
+
+function notReadySentence(checks: readonly string[]): string {
+  return `The API server was not ready at the last refresh. These checks of /readyz failed: ${checks.join(', ')}.`;
 }
 
 function outageSentence({ since, cause }: Outage): string {

@@ -45,6 +45,24 @@ export interface Reports {
   failure(text: string): void;
 }
 
+/**
+ * The requests that describe the source as it is now. The others begin at something that the user
+ * already sees, such as a row, and so go on reading a snapshot whose file was replaced.
+ */
+const ABOUT_NOW: ReadonlySet<LspRequest> = new Set([
+  'etcdList/probe',
+  'etcdList/storedResources',
+  'etcdList/keyLevel',
+  'etcdList/storedNamespaces',
+  'etcdList/usage',
+  'etcdList/overview',
+  'etcdList/checkCluster',
+  'etcdList/measure',
+  'etcdList/serve',
+  'etcdList/forecastWays',
+  'etcdList/compareWays',
+]);
+
 export function createRouter(port: RequestPort, reports: Reports, holder: Holder): Router {
   return {
     handle(method, handler) {
@@ -58,8 +76,12 @@ export function createRouter(port: RequestPort, reports: Reports, holder: Holder
           const sent = args.length > 1 ? args[0] : null;
           const params: Params<typeof method> = parse(requestParams[method], sent);
           checkHandle(sent, holder);
-          const run = async (signal: AbortSignal, connection?: OpenConnection) =>
-            handler(params, { signal, connection } as RequestCall<typeof method>);
+          const run = async (signal: AbortSignal, connection?: OpenConnection) => {
+            const needsSameFile = connection?.source.snapshot && ABOUT_NOW.has(method);
+            if (needsSameFile) await connection.requireSameFile();
+            return handler(params, { signal, connection } as RequestCall<typeof method>);
+          };
+
           return await (method in connectionParams
             ? onConnection(holder.required(), stop.signal, run)
             : run(stop.signal, holder.current));

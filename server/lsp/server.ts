@@ -111,6 +111,7 @@ export function startServer(parts: ServerParts): () => void {
   registerConnectionHelp(router, shared);
   registerList(router, {
     ...shared,
+    onRun: (run) => stored.noteRun(run),
     sendEvents: (events) => send('etcdList/listEvents', events),
     onTaken: (listener) => {
       connection.onNotification('etcdList/taken', (value: unknown) => {

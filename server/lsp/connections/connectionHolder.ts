@@ -176,12 +176,17 @@ export class ConnectionHolder {
     if (this.open !== opened) throw cancelled(STOPPED);
   }
 
-  /** Probes a connection. Meanwhile, it reads a running etcd's Kubernetes version from the stored data. */
   private async probeAndDescribe(
     connection: OpenConnection,
     ...[signal, cause]: Parameters<OpenConnection['probe']>
   ): Promise<void> {
     const probing = connection.probe(signal, cause);
+    await Promise.all([probing, this.describe(connection, signal)]);
+    if (signal.aborted) throw cancelled();
+  }
+
+  /** Reads a running etcd's Kubernetes version from the stored data. Never rejects. */
+  describe(connection: OpenConnection, signal: AbortSignal): Promise<void> {
     const { id, source, closed } = connection;
 
     // A snapshot was described when it opened, and no API server uses the demo.
@@ -192,13 +197,12 @@ export class ConnectionHolder {
           // After a failed read, what we knew is still the best answer.
           if (!described.isUnread) connection.serverDescription = described;
         },
-        // Only a stop rejects, which is reported below.
+        // Only a stop rejects, which the caller reports.
         () => undefined,
       );
     }
 
-    await Promise.all([probing, this.describing]);
-    if (signal.aborted) throw cancelled();
+    return this.describing;
   }
 
   /** Returns the failure to report for an attempt, and goes back to the previous connection. */
@@ -217,6 +221,9 @@ export class ConnectionHolder {
 
   async probe(signal: AbortSignal): Promise<ConnectionStatus> {
     const connection = this.required();
+
+    // A context does this once it has renewed its login.
+    if (connection.source.etcd !== undefined) connection.forgetReads();
     try {
       await onConnection(connection, signal, (combined) =>
         this.probeAndDescribe(connection, combined, 'refresh'),

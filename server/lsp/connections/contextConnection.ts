@@ -1,4 +1,5 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
+import { isDeepStrictEqual } from 'node:util';
 import {
   ClusterError,
   isForbidden,
@@ -23,6 +24,8 @@ import {
 } from '#engine/sources/apiServer/serverStreaming';
 import { describeScrape } from '#engine/sources/describe/describeScrape';
 import { readServerVersion } from '#engine/sources/describe/readServerVersion';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import { readFailedChecks } from '#engine/sources/describe/readFailedChecks';
 import type { ContextAccess } from './accessFlags';
 import {
   ASK_AGAIN,
@@ -57,7 +60,9 @@ export const isOutage = (error: unknown): boolean =>
 export class ContextConnection extends OpenConnection {
   override readonly turns = new ReadTurns();
   private readonly server: ApiServerSource;
-  private version = '';
+  /** The last answer of `/version`. */
+  private release: ServerDescription = {};
+  private notReady: readonly string[] = [];
   private streaming = unknownStreaming('Not checked yet.');
   private outage: Outage | undefined;
   private probes = 0;
@@ -110,14 +115,39 @@ export class ContextConnection extends OpenConnection {
     if (isLoginFailure && !(failure instanceof LoginCancelledError)) throw failure;
   }
 
-  /** Forgets all that was refused or has failed, and reads it again: at Refresh, and after an outage. */
+  /** Forgets all that was read or refused, and reads it again: at Refresh, and after an outage. */
   private async tryAgain(signal: AbortSignal, cause: ProbeCause): Promise<void> {
     this.server.refusals.forget();
-    this.recoveries += 1;
-    this.onTryAgain?.();
+    this.forgetReads();
+    this.notReady = [];
 
     // The server may also have restarted with other feature gates.
-    await this.readStreaming(signal, cause);
+    const reading = this.readStreaming(signal, cause);
+    await Promise.all([reading, cause === 'refresh' && this.readReadiness(signal)]);
+  }
+
+  /** An API server still shows its version when it has lost its etcd. */
+  private async readReadiness(signal: AbortSignal): Promise<void> {
+    if (this.outage !== undefined) return;
+
+    this.notReady = await readFailedChecks(this.server.automatic().getter(signal));
+    this.onChange();
+  }
+
+  override async rereadVersion(): Promise<void> {
+    // Asking a server that hides its version would only add refusals to its audit log.
+    if (this.version === '') return;
+
+    const described = await this.server.serverVersion(this.closed, { isAskedAgain: true });
+    const isUpgraded = described !== undefined && this.takeVersion(described);
+    if (!isUpgraded) return;
+
+    void this.readStreaming(this.closed, 'list');
+    await this.scrapedOrLate;
+  }
+
+  private get version(): string {
+    return plainMessage(this.release.version ?? '');
   }
 
   rangeStream(): RangeStreamAnswer {
@@ -137,6 +167,7 @@ export class ContextConnection extends OpenConnection {
       rangeStreamEvidence: evidence,
       ...(version !== '' && { kubernetesVersion: version }),
       ...(outage && { unreachable: outage }),
+      ...(this.notReady.length > 0 && { notReady: this.notReady }),
       ...this.probed,
     };
   }
@@ -149,9 +180,17 @@ export class ContextConnection extends OpenConnection {
   /** Returns false for a server that hides its version. It has still answered. */
   private async readVersion(get: GetPath): Promise<boolean> {
     const described = await readServerVersion(get);
-    this.serverDescription = { ...this.serverDescription, ...described };
-    if (described.version !== undefined) this.version = plainMessage(described.version);
+    this.takeVersion(described);
     return Object.keys(described).length > 0;
+  }
+
+  /** Returns whether the answer of `/version` is new. What the old release's metrics showed is then dropped. */
+  private takeVersion(described: ServerDescription): boolean {
+    const isHidden = Object.keys(described).length === 0;
+    if (isHidden || isDeepStrictEqual(described, this.release)) return false;
+
+    this.release = this.serverDescription = described;
+    return true;
   }
 
   /** Returns the result of `readVersion`, or its error. */
@@ -219,7 +258,7 @@ export class ContextConnection extends OpenConnection {
 
     const streaming = await this.scraped.then(
       (scrape) => {
-        this.serverDescription = { ...this.serverDescription, ...describeScrape(scrape) };
+        this.serverDescription = { ...this.release, ...describeScrape(scrape) };
         this.isMetricsForbidden = false;
         return rangeStreamFrom(scrape);
       },

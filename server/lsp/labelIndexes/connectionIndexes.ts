@@ -33,6 +33,8 @@ import type { Services } from '../services';
 const LETTERS = ['c', 'e', 'h', 'k', 'n', 'p', 's', 'v'];
 /** Metadata from a watch cache is small and costs etcd nothing, so more of it is read whole. */
 const CACHED_FACTOR = 4;
+/** A timer may fire a little early. */
+const TIMER_SLACK_MS = 100;
 const NAMESPACES = 'namespaces';
 const DEFINITIONS = 'definitions';
 const OBJECTS = 'objects';
@@ -88,17 +90,23 @@ export class ConnectionIndexes {
   private keys = 0;
   /** The ids of the jobs that have succeeded. */
   private readonly done = new Set<string>();
+  /** By index, the timer that fires when it is no longer young. */
+  private readonly aging = new Map<string, NodeJS.Timeout>();
   /** A reader serves several jobs, and ends if one of them is stopped. */
   private stopReader = new AbortController();
 
   constructor(
     readonly connection: OpenConnection,
     private readonly services: Omit<Services, 'holder'>,
-    /** Called after a read succeeds or fails. */
+    /** Called after a read succeeds or fails, and when an index becomes old. */
     private readonly onChanged: () => void,
   ) {
     this.cache = new IndexCache(services.clock);
     this.failures = new RecentFailures(services.clock, connection);
+  }
+
+  dispose(): void {
+    for (const timer of this.aging.values()) clearTimeout(timer);
   }
 
   get examined(): number {
@@ -139,7 +147,7 @@ export class ConnectionIndexes {
     return this.forDocument(id, job, document);
   }
 
-  /** Once per document version, until `tryAgain`. After a success, only for a new or edited selector. */
+  /** Once per document version, until `forget`. After a success, only for a new or edited selector. */
   private forDocument(
     id: string,
     job: Job | undefined,
@@ -149,12 +157,12 @@ export class ConnectionIndexes {
     return job !== undefined && isDue && this.requested.isNew(document, id) ? job : undefined;
   }
 
-  /** Lets the documents repeat the reads that have failed. */
-  tryAgain(): void {
+  /** Drops an index, and lets the documents ask for it again. */
+  forget(id: string): void {
+    this.cache.forget(id);
+    this.failures.forget(id);
+    this.done.delete(id);
     this.requested.reset();
-
-    // A refusal gives no names.
-    if (this.names?.all.length === 0) this.names = undefined;
   }
 
   /** Drops what is more than the setting allows now; answers whether that was anything. */
@@ -162,7 +170,7 @@ export class ConnectionIndexes {
     return this.cache.trim(this.services.settings.current['completion.maxKeys']);
   }
 
-  private isYoung(id: string): boolean {
+  isYoung(id: string): boolean {
     return this.cache.wasReadWithin(id, this.maxAgeMs);
   }
 
@@ -222,13 +230,15 @@ export class ConnectionIndexes {
     signal.addEventListener('abort', stop);
     try {
       await read(reader);
+      signal.throwIfAborted();
       connection.objectsRead = recent ?? { stored: reader.stored, readAt: now, reader, recoveries };
     } catch (error) {
       stop();
       this.stopReader = new AbortController();
 
       // Keep what was read, but drop the reader, which has been stopped.
-      connection.objectsRead = before && { stored: before.stored, readAt: before.readAt };
+      const kept = connection.objectsRead;
+      connection.objectsRead = kept && { stored: kept.stored, readAt: kept.readAt };
       throw error;
     } finally {
       signal.removeEventListener('abort', stop);
@@ -265,6 +275,8 @@ export class ConnectionIndexes {
 
     try {
       await read(signal);
+      if (isStopped()) return;
+
       this.failures.forget(id);
       this.done.add(id);
     } catch (error) {
@@ -302,6 +314,10 @@ export class ConnectionIndexes {
     if (signal.aborted) return;
 
     this.cache.put(wanted.id, index, maxKeys, this.maxAgeMs);
+
+    // The lenses must then say that their counts are old. That sends no request.
+    clearTimeout(this.aging.get(wanted.id));
+    this.aging.set(wanted.id, setTimeout(this.onChanged, this.maxAgeMs + TIMER_SLACK_MS).unref());
   }
 
   private readStored(etcd: EtcdAccess, request: IndexRequest): Promise<LabelIndex> {

@@ -65,6 +65,12 @@ export class IndexCache {
     return this.held.size < before;
   }
 
+  /** Drops the index as if it had never been read. */
+  forget(id: string): void {
+    this.drop(id);
+    this.readAt.delete(id);
+  }
+
   private drop(id: string): void {
     const found = this.held.get(id);
     if (found === undefined) return;

@@ -12,6 +12,7 @@ import type { NamedCluster } from '#selectors/language/model';
 import type { KnownCustomResource } from '#selectors/language/query/options';
 import type { OpenConnection } from '../connections/openConnection';
 import { ConnectionIndexes, SECRETS, type ReadObjects } from './connectionIndexes';
+import { contradicts, needsExplanation, type FinishedRun } from './finishedRun';
 import { indexTargetOf, type IndexTarget } from './indexTarget';
 import { ReadQueue } from './readQueue';
 import type { StartProgress } from '../progress';
@@ -86,6 +87,11 @@ export class LabelStore implements StoredLabels {
     return target === undefined ? undefined : held.cache.ageMs(target.id);
   }
 
+  isOld(resource: string, namespace: string | undefined): boolean {
+    const { held, target } = this.find(resource, namespace);
+    return target !== undefined && !held.isYoung(target.id);
+  }
+
   forget(uri: string): void {
     this.held?.requested.forget(uri);
   }
@@ -125,7 +131,13 @@ export class LabelStore implements StoredLabels {
 
     const job = target.name === SECRETS ? undefined : held.indexJob(target);
     if (job !== undefined) await this.queue.wait(job, signal, withinMs);
-    return this.live().held === held ? held.recentIndex(target.id) : undefined;
+
+    const { held: now } = this.live();
+    if (now === held) return held.recentIndex(target.id);
+
+    // A Refresh has ended the read, so we ask for another.
+    const isRefreshed = now?.connection === held.connection;
+    return isRefreshed ? this.whenRecent(resource, namespace, signal, withinMs) : undefined;
   }
 
   /** Like `find`, but waits for the definition names if the name may be a custom resource. */
@@ -208,6 +220,10 @@ export class LabelStore implements StoredLabels {
     if (job !== undefined) this.queue.ask(job);
   }
 
+  whenIdle(): Promise<void> {
+    return this.queue.whenIdle();
+  }
+
   isReadingFor(uri: string): boolean {
     return this.queue.has(uri);
   }
@@ -227,10 +243,40 @@ export class LabelStore implements StoredLabels {
     };
   }
 
-  /** Lets the documents repeat the reads that have failed. */
-  tryAgain(): void {
-    this.held?.tryAgain();
+  /** Drops all that was read, and ends the reads that have begun. */
+  drop(): void {
+    if (this.held === undefined) return;
+
+    this.held.dispose();
+    this.held = undefined;
+    this.queue.clear();
     this.changed();
+  }
+
+  /** Takes what the user's list has shown: that its resource exists, and which indexes are outdated. */
+  noteRun(run: FinishedRun): void {
+    const { connection, prepared } = run;
+    const { name, objectKind } = prepared.target;
+    if (objectKind !== undefined && connection.definitionNames?.has(name) === false) {
+      connection.definitionNames = new Set([...connection.definitionNames, name]);
+    }
+
+    const { held } = this.live();
+    if (held?.connection !== connection) return;
+
+    const idIn = (namespace: string) => indexTargetOf(name, namespace, connection).target?.id ?? '';
+    const own = idIn(prepared.request.namespace);
+    const outdated = [own, idIn('')].filter((id) => {
+      const index = held.cache.get(id);
+      return (id === own && needsExplanation(run)) || (index && contradicts(run, index));
+    });
+    for (const id of outdated) {
+      held.forget(id);
+      this.queue.cancel(id);
+    }
+
+    // A run of a custom resource has read its definition again.
+    if (outdated.length > 0 || objectKind !== undefined) this.changed();
   }
 
   connectionChanged(): void {
@@ -288,14 +334,6 @@ export class LabelStore implements StoredLabels {
       if (this.held === held) this.drop();
     });
     return held;
-  }
-
-  private drop(): void {
-    if (this.held === undefined) return;
-
-    this.held = undefined;
-    this.queue.clear();
-    this.changed();
   }
 
   private changed(): void {

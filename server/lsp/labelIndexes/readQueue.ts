@@ -25,6 +25,8 @@ export class ReadQueue {
   /** In the order they were last asked for. */
   private readonly entries = new Map<string, Entry>();
   private running: Entry | undefined;
+  /** Resolves when the running job has ended, and the next has begun. */
+  private ending = Promise.resolve();
 
   constructor(private readonly startProgress?: StartProgress) {}
 
@@ -79,6 +81,18 @@ export class ReadQueue {
     for (const entry of all) this.end(entry);
   }
 
+  /** Resolves when no job runs or waits. */
+  async whenIdle(): Promise<void> {
+    while (this.running !== undefined) await this.ending;
+  }
+
+  /** Cancels a job, so that the next request for it starts a new read. */
+  cancel(id: string): void {
+    const entry = this.entries.get(id);
+    if (entry !== undefined) this.end(entry);
+    if (this.running?.job.id === id) this.end(this.running);
+  }
+
   /** The one that is being read, or waits, or a new one; the latest in the queue. */
   private entryOf(job: Job): Entry {
     const { running } = this;
@@ -106,7 +120,7 @@ export class ReadQueue {
 
     this.entries.delete(entry.job.id);
     this.running = entry;
-    void entry.job.run(entry.stop.signal).finally(() => {
+    this.ending = entry.job.run(entry.stop.signal).finally(() => {
       this.running = undefined;
       release(entry);
       this.next();

@@ -9,13 +9,15 @@ import type { Router } from '../router';
 import type { ClosedProblems } from './closedProblems';
 import type { DiagnosticsPublisher } from './diagnosticsPublisher';
 import type { DelayedDiagnostics } from './delayedDiagnostics';
+import type { OpenCluster } from './openCluster';
 import { workspaceCoverage, type CoverageParts } from './workspaceCoverage';
 import type { WorkspaceFiles } from './workspaceFiles';
 
 export interface WorkspaceChecks extends CoverageParts {
   readonly diagnostics: DiagnosticsPublisher;
   readonly marks: DelayedDiagnostics;
-  /** Undefined if the editor cannot watch its folders. */
+  readonly cluster: OpenCluster;
+  /** Brings what we know of the files up to date with the disk. Undefined if the editor cannot watch its folders. */
   readonly readFiles: () => Promise<WorkspaceFiles | undefined>;
 }
 
@@ -42,7 +44,7 @@ async function checkWorkspace(
   const files = await readFiles();
   const setups = await projects.files();
   const isChecked = (path: string): boolean => setups.of(path) !== 'excluded';
-  const paths = ((await files?.paths()) ?? []).filter(isChecked);
+  const paths = ((await files?.paths()) ?? []).filter(isChecked).sort();
   const skipped = new Set([...(files?.skipped ?? []), ...partlyChecked(closed)]);
   for (const path of paths) if (checks.objects.index.isLeftOut(path)) skipped.add(path);
   const unfinished = [...(files?.unfinished ?? [])];
@@ -63,6 +65,9 @@ async function checkWorkspace(
   }
 
   signal.throwIfAborted();
+
+  // The findings of open files also rest on the connected cluster.
+  await checks.cluster.readAgain();
   const shown = [...(await diagnostics.checkNow()), ...(await closed.checkNow())];
   checks.marks.showAll();
   const count = (level: DiagnosticSeverity): number =>

@@ -10,10 +10,13 @@ import { thousands } from '#common/text/numbers';
 import { storedName } from '#selectors/language/across/places';
 import { isMet } from '#selectors/language/across/search';
 import { foldOwned } from '#selectors/language/manifest/summaries/foldOwned';
-import type { ObjectSummary } from '#selectors/language/manifest/summaries/summary';
+import { isTarget, type ObjectSummary } from '#selectors/language/manifest/summaries/summary';
 import type { SelectorInfo } from '#selectors/language/model';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import { commands } from '#protocol/names';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { countMatches } from '#selectors/language/stored/selectorHover';
+import type { ObjectsRead, OpenConnection } from '../connections/openConnection';
 import { ASK_AGAIN } from '../failures';
 import type { OpenCluster } from './openCluster';
 
@@ -23,30 +26,14 @@ const MAX_OWNERS = 5;
  * Says in Markdown what a selector matches in the cluster, such as
  * `3 of Deployment orders, 2 of Job orders-migrate`. Undefined if nothing that was read matches.
  */
-export function ownersText(
-  { target, requirements, isComplete, emptyMeaning }: SelectorInfo,
-  stored: StoredObjects,
-): string | undefined {
-  const names = target.namespaces ?? [target.namespace ?? ALL];
-  const isRead = target.resource === 'namespaces' || names.every((each) => stored.has(each));
-  const isEmpty = requirements.length === 0 && emptyMeaning !== 'all';
-  if (!isComplete || !isRead || isEmpty) return undefined;
-
-  const matches = (labels: ObjectSummary['labels']): boolean =>
-    requirements.every((each) => isMet(each, { labels }));
-  const candidates = stored.objects.filter(
-    ({ role, namespace = ALL }) => role === target.resource && names.includes(namespace),
-  );
-  const owners = foldOwned(candidates).flatMap((object) => {
-    const count = object.pods?.filter(matches).length ?? 0;
-    return count > 0 || matches(object.labels) ? { object, count } : [];
-  });
+export function ownersText(selector: SelectorInfo, stored: StoredObjects): string | undefined {
+  const owners = findOwners(selector, stored);
   const texts = owners
     .sort((a, b) => b.count - a.count)
     .slice(0, MAX_OWNERS)
     .map(({ object, count }) => {
       const link = linkTo(object, stored.cluster);
-      if (object.role !== 'pods' || object.kind === 'Pod') return link;
+      if (!isWorkload(object)) return link;
 
       const isCounted = stored.isComplete('pods', object.namespace ?? ALL);
       return `${isCounted ? thousands(count) : 'the Pods'} of ${link}`;
@@ -54,6 +41,68 @@ export function ownersText(
   const more = owners.length - texts.length;
   return texts[0] && `Matches: ${texts.join(', ')}${more > 0 ? ` and ${more} more` : ''}.`;
 }
+
+/** The objects that match, each with the number of its Pods that do. Empty if they were not read. */
+function findOwners(
+  selector: SelectorInfo,
+  stored: StoredObjects,
+): { readonly object: ObjectSummary; readonly count: number }[] {
+  const { target, requirements, isComplete, emptyMeaning } = selector;
+  const names = namespacesIn(selector);
+  const isRead = target.resource === 'namespaces' || names.every((each) => stored.has(each));
+  const isEmpty = requirements.length === 0 && emptyMeaning !== 'all';
+  if (!isComplete || !isRead || isEmpty) return [];
+
+  const matches = (labels: ObjectSummary['labels']): boolean =>
+    requirements.every((each) => isMet(each, { labels }));
+  const candidates = stored.objects.filter(
+    ({ role, namespace = ALL }) => role === target.resource && names.includes(namespace),
+  );
+  return foldOwned(candidates).flatMap((object) => {
+    const count = object.pods?.filter(matches).length ?? 0;
+    return count > 0 || matches(object.labels) ? { object, count } : [];
+  });
+}
+
+/**
+ * Picks the reads that a hover may show. Its count comes from an index, and its names from the
+ * objects. If the cluster has changed between the two, only the newer one is kept.
+ */
+export function agreeingReads(
+  selector: SelectorInfo,
+  {
+    index,
+    ageMs = 0,
+  }: { readonly index: LabelIndex | undefined; readonly ageMs: number | undefined },
+  connection: OpenConnection | undefined,
+): { readonly index?: LabelIndex | undefined; readonly objects?: ObjectsRead | undefined } {
+  const objects = connection?.objectsRead;
+  if (!index || !objects || !disagree(selector, index, objects.stored)) return { index, objects };
+
+  const isIndexNewer = ageMs <= connection.clock.monotonic() - objects.readAt;
+  return isIndexNewer ? { index } : { objects };
+}
+
+function disagree(selector: SelectorInfo, index: LabelIndex, stored: StoredObjects): boolean {
+  const counted = countMatches(selector, index);
+  const owners = findOwners(selector, stored);
+  if (counted === undefined || !index.isExact || owners.length === 0) return false;
+
+  // A workload matches even while it has no Pods.
+  const named = owners.reduce(
+    (sum, { object, count }) => sum + (isWorkload(object) ? count : 1),
+    0,
+  );
+  const { resource } = selector.target;
+  const hasAll =
+    isTarget(resource) && namespacesIn(selector).every((each) => stored.isComplete(resource, each));
+  return hasAll ? named !== counted : named > counted;
+}
+
+const namespacesIn = ({ target }: SelectorInfo): readonly string[] =>
+  target.namespaces ?? [target.namespace ?? ALL];
+
+const isWorkload = ({ role, kind }: ObjectSummary): boolean => role === 'pods' && kind !== 'Pod';
 
 function linkTo(object: ObjectSummary, cluster: string): string {
   const title = escapeMarkdown(`${object.kind} ${object.name ?? ''}`);

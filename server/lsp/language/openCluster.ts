@@ -10,9 +10,13 @@ import { isTemplate } from '#selectors/helm/find';
 import { nameStem, type ObjectIndex } from '#selectors/language/across/objectIndex';
 import type { Overlays } from '#selectors/language/kustomize/overlays';
 import { SERVER_KINDS } from '#selectors/language/manifest/summaries/summarizeMonitoring';
+import { unlessAborted } from '../failures';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { OpenCharts } from './openCharts';
 import type { WorkspaceObjects } from './workspaceObjects';
+
+/** A slow cluster must not hold up a check of files. Its findings then come later. */
+const MAX_WAIT_MS = 10_000;
 
 export class OpenCluster {
   /** The open files. */
@@ -23,6 +27,10 @@ export class OpenCluster {
     { readonly version: string; readonly rendered: object; readonly view: ClusterView } | undefined;
   /** The open templates whose read waits for Helm. */
   private readonly unrendered = new Set<string>();
+  private documents: TextDocuments<TextDocument> | undefined;
+  private index: ((document: TextDocument) => Promise<void>) | undefined;
+  /** Resolves when the reads for all open documents are in the store's queue. */
+  private queued: Promise<unknown> = Promise.resolve();
 
   constructor(
     readonly store: LabelStore,
@@ -42,29 +50,43 @@ export class OpenCluster {
     documents: TextDocuments<TextDocument>,
     index: (document: TextDocument) => Promise<void>,
   ): void {
-    const read = async (document: TextDocument): Promise<void> => {
-      if (this.store.connection === undefined) return;
-
-      await index(document);
-      if (documents.get(document.uri) === document) await this.read(document.uri);
-    };
-
-    documents.onDidOpen(({ document }) => void read(document));
-    documents.onDidSave(({ document }) => void read(document));
+    this.index = index;
+    this.documents = documents;
+    documents.onDidOpen(({ document }) => void this.readFor(document));
+    documents.onDidSave(({ document }) => void this.readFor(document));
     let followed = this.store.connection;
     this.store.onChanged(() => {
       if (followed === this.store.connection) return;
 
       followed = this.store.connection;
-      const readAll = (): void => documents.all().forEach((document) => void read(document));
-      const tryAgain = (): void => {
-        this.store.tryAgain();
-        readAll();
+      const readAgain = (): void => {
+        this.store.drop();
+        this.readAll();
       };
 
-      if (followed) followed.onTryAgain = tryAgain;
-      readAll();
+      if (followed) followed.onForgotten = readAgain;
+      this.readAll();
     });
+  }
+
+  /** Forgets what was read from the cluster, and waits a while until the open files have it again. */
+  async readAgain(): Promise<void> {
+    this.store.connection?.forgetReads();
+    const reading = this.queued.then(() => this.store.whenIdle());
+    await unlessAborted(reading, AbortSignal.timeout(MAX_WAIT_MS)).catch(() => undefined);
+  }
+
+  /** Queues the reads that an open document needs. */
+  async readFor(document: TextDocument): Promise<void> {
+    if (this.store.connection === undefined) return;
+
+    await this.index?.(document);
+    if (this.documents?.get(document.uri) === document) await this.read(document.uri);
+  }
+
+  private readAll(): void {
+    const all = this.documents?.all() ?? [];
+    this.queued = Promise.all(all.map((document) => this.readFor(document)));
   }
 
   /** Reads what the open files need, if it is missing or old. */

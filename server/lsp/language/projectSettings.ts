@@ -13,6 +13,8 @@ export type SeveritiesOf = (uri: string) => Severities | Promise<Severities>;
 
 export interface ProjectParts {
   readonly folders: () => Promise<string[]>;
+  /** Whether a project file above the workspace's folders may be read. */
+  readonly mayLeave: () => boolean;
   /** Only those that the user has set. */
   readonly ownSeverities: () => Severities;
   readonly onRead: NonNullable<ProjectSearch['onRead']>;
@@ -51,7 +53,7 @@ export class ProjectSettings {
     const checked = await this.parts.folders();
     return new ProjectFiles({
       checked,
-      mayEnter: (folder) => checked.some((each) => isBelow(each, folder)),
+      mayEnter: (folder) => this.parts.mayLeave() || checked.some((each) => isBelow(each, folder)),
       onRead: this.parts.onRead,
     });
   }

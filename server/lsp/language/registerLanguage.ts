@@ -109,6 +109,8 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
     workspace: { objects, readWorkspace },
     checks,
     settingsChanged: () => {
+      // The workspace may have become trusted.
+      checks.projects.forget();
       charts.refresh();
       closed.isAsked = false;
       closed.refresh();

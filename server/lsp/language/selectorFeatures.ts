@@ -23,7 +23,7 @@ import { commands } from '#protocol/names';
 import { isStoredObjectUri } from '#protocol/messages/storedObject';
 import type { AnalysisCache, AnalysisResult } from './analysisCache';
 import { renderedHover } from './chartFeatures';
-import { clusterNote, ownersText } from './clusterFeatures';
+import { agreeingReads, clusterNote, ownersText } from './clusterFeatures';
 import { isMissExplained } from '#selectors/language/across/rules/probablyMisspelled';
 import { touches } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
@@ -67,25 +67,25 @@ export async function hoverSelector(
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
   const { namespace } = selector.target;
   const resource = storedResource(selector.target, stored);
-  const index =
+  const sample =
     resource === undefined || stored.listsSecrets(resource) || !isSampled(selector, stored)
       ? storedIndex(selector, stored)
       : await stored.whenReady(resource, namespace, signal, WAIT_MS);
 
   // Take the age at once: a read in the background may soon replace this index.
-  const counted = index && ageText('Counted', stored.ageMs(resource ?? '', namespace));
+  const ageMs = stored.ageMs(resource ?? '', namespace);
   const named = await inWorkspace;
   if (document.version !== version) return null;
 
+  // The selector of a query or a command is about the cluster alone.
+  const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
+  const { index, objects } = agreeingReads(selector, { index: sample, ageMs }, connection);
+  const counted = index && ageText('Counted', ageMs);
   const read = resource === undefined ? undefined : stored.state(resource, namespace);
   const gap = index ? undefined : secretsGap(selector, stored);
   const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap;
   const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
   const words = isEnough ? undefined : selectorHover(selector, index);
-
-  // The selector of a query or a command is about the cluster alone.
-  const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
-  const objects = connection?.objectsRead;
   const owners = objects && ownersText(selector, objects.stored);
   if (connection === undefined || (index ?? owners) === undefined) {
     const paragraphs = [rendered?.value, words, counted, named?.text, failure];
@@ -234,8 +234,11 @@ export async function selectorLenses(
     if (title === undefined) return [];
 
     const but = isUnmonitored(selector, result) ? `, but ${UNMONITORED}` : '';
-    const action = { ...listCommand(selector), ...countTooltip(selector, stored) };
-    return [lensAt(document, selector.anchor, title + but, action)];
+    const time = countTime(selector, stored);
+    const isOld = time && stored.isOld(selector.target.resource ?? '', selector.target.namespace);
+    const when = isOld ? ` (counted at ${time})` : '';
+    const action = { ...listCommand(selector), ...(time && { tooltip: `Counted at ${time}` }) };
+    return [lensAt(document, selector.anchor, title + but + when, action)];
   });
   const next = all
     .slice(MAX_WITH_LENSES)
@@ -244,10 +247,10 @@ export async function selectorLenses(
 }
 
 /** Says when the objects were counted. An age would go stale while the lens is shown. */
-function countTooltip({ target }: SelectorInfo, stored: StoredLabels): Pick<Command, 'tooltip'> {
+function countTime({ target }: SelectorInfo, stored: StoredLabels): string | undefined {
   const ageMs = stored.ageMs(target.resource ?? '', target.namespace);
   const now = Date.now();
-  return ageMs === undefined ? {} : { tooltip: `Counted at ${timeText(now - ageMs, now)}` };
+  return ageMs === undefined ? undefined : timeText(now - ageMs, now);
 }
 
 /** Selectors with a lens; a generated file may have thousands. */

@@ -74,6 +74,13 @@ export function checkSelectorInput(
   const { diagnostics, requirements, isSound } = checkText(query, field, known);
   const problems = toProblems(diagnostics, field, query[field]);
   const [first] = problems;
+
+  // The remembered CRD may have gained the field. The run reads it again, and decides.
+  const isCustom = known.kind === 'target' && known.target.objectKind !== undefined;
+  if (first && isCustom && diagnostics[0]?.code === 'unsupported-field') {
+    problems[0] = { ...first, severity: 'warning' };
+  }
+
   if (first && field === 'labelSelector') {
     const move = moveToFields(query, selectableFields(known)?.names ?? []);
     if (move) problems[0] = { ...first, fixes: [move, ...(first.fixes ?? [])] };

@@ -1,6 +1,8 @@
 /** Sets up the diagnostics of open documents, closed files and charts, and keeps them current. */
 import { basename } from 'node:path';
 import type { Connection } from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { localPaths } from '../editor';
 import { isProjectFile } from '#selectors/checks/project/projectFile';
 import { NOT_READ } from '#selectors/checks/project/projectFiles';
 import { HAS_FIELD_SELECTOR } from '#selectors/language/knownResources';
@@ -15,7 +17,8 @@ import { OpenCharts } from './openCharts';
 import { OpenCluster } from './openCluster';
 import { ProjectSettings, type SeveritiesOf } from './projectSettings';
 import type { LanguageParts, Workspace } from './languageParts';
-import { watchWorkspace } from './watchWorkspace';
+import { PastDocuments } from './pastDocuments';
+import { watchWorkspace, type WatchedWorkspace } from './watchWorkspace';
 import type { WorkspaceFiles } from './workspaceFiles';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
 
@@ -35,6 +38,7 @@ interface Checkers {
   readonly cluster: OpenCluster;
   readonly analyses: AnalysisCache;
   readonly diagnostics: DiagnosticsPublisher;
+  readonly past: PastDocuments;
 }
 
 interface CheckerParts extends LanguageParts {
@@ -46,11 +50,23 @@ interface CheckerParts extends LanguageParts {
 
 /** Starts the checks. Reads the workspace once a manifest, or a document that needs other files, has diagnostics. */
 export function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts): Checks {
-  let reading: Promise<WorkspaceFiles | undefined> | undefined;
-  const readFiles = (): Promise<WorkspaceFiles | undefined> =>
-    (reading ??= searchWorkspace(port, parts, checkers));
+  let reading: Promise<WatchedWorkspace | undefined> | undefined;
   const readWorkspace = async (): Promise<void> => {
-    await readFiles();
+    await (reading ??= searchWorkspace(port, parts, checkers));
+  };
+
+  const readFiles = async (): Promise<WorkspaceFiles | undefined> => {
+    const hasBegun = reading !== undefined;
+    await readWorkspace();
+    const watched = await reading;
+    if (!hasBegun) return watched?.files;
+
+    checkers.past.pathsChanged();
+    await watched?.catchUp();
+
+    // An open document's findings may rest on a kustomization outside the workspace.
+    checkers.analyses.clear();
+    return watched?.files;
   };
 
   const onPublished = (uri: string): void => {
@@ -76,10 +92,20 @@ const checksClosedFiles = (parts: LanguageParts): boolean =>
 /** Creates the checkers, and lets each refresh those that depend on it. */
 function createCheckers(port: Connection, parts: CheckerParts): Checkers {
   const { editor, worker, stored, mayReadKustomizations, readWorkspace, onPublished } = parts;
-  const objects = new WorkspaceObjects((uris) => {
-    diagnostics.refresh(uris);
-    closed.postpone();
-  }, mayReadKustomizations);
+  const past = new PastDocuments((document) => {
+    stopChecking(checkers, document.uri);
+    startChecking(checkers, document);
+    void cluster.readFor(document);
+    editor.refresh();
+  });
+  const objects = new WorkspaceObjects(
+    (uris) => {
+      diagnostics.refresh(uris);
+      closed.postpone();
+    },
+    mayReadKustomizations,
+    (uri) => past.has(uri),
+  );
   objects.awaitSearch();
 
   const projects = createProjectSettings(port, parts);
@@ -125,12 +151,25 @@ function createCheckers(port: Connection, parts: CheckerParts): Checkers {
     },
   });
 
-  return { objects, projects, severities, charts, marks, closed, cluster, analyses, diagnostics };
+  const checkers = {
+    objects,
+    projects,
+    severities,
+    charts,
+    marks,
+    closed,
+    cluster,
+    analyses,
+    diagnostics,
+    past,
+  };
+  return checkers;
 }
 
 function createProjectSettings(port: Connection, parts: CheckerParts): ProjectSettings {
   return new ProjectSettings({
     folders: () => parts.editor.folders(),
+    mayLeave: parts.mayReadKustomizations,
     ownSeverities: parts.severities,
     onRead: (path, text) => {
       if (text === undefined) port.console.warn(`${path} ${NOT_READ}.`);
@@ -142,26 +181,48 @@ function createProjectSettings(port: Connection, parts: CheckerParts): ProjectSe
 }
 
 /** Tells the checkers when a document is opened, changed, saved or closed. */
-function followDocuments(
-  { documents, worker, stored }: LanguageParts,
-  { marks, charts, closed, diagnostics }: Checkers,
-): void {
+function followDocuments(parts: LanguageParts, checkers: Checkers): void {
+  const { documents, worker, stored } = parts;
+  const { marks, past } = checkers;
   documents.onDidChangeContent(({ document }) => {
     marks.changed(document);
     worker.changed(document);
-    charts.changed(document);
-    closed.changed(document.uri);
-    diagnostics.changed(document);
+    past.changed(document);
+    startChecking(checkers, document);
   });
 
-  documents.onDidSave(() => marks.showAll());
+  documents.onDidSave(({ document }) => {
+    const paths = localPaths([document]);
+    marks.showAll();
+    past.pathsChanged(paths);
+
+    // The editor does not watch a project file above its folders.
+    if (paths.some(isProjectFile)) recheckChangedFiles(parts, checkers, paths);
+  });
 
   documents.onDidClose(({ document }) => {
-    charts.closed(document.uri);
-    closed.closed(document.uri);
-    diagnostics.closed(document.uri);
+    past.closed(document.uri);
+    stopChecking(checkers, document.uri);
     stored.forget(document.uri);
   });
+}
+
+/** Checks the text of an open document in place of its file. */
+function startChecking(
+  { past, charts, closed, diagnostics }: Checkers,
+  document: TextDocument,
+): void {
+  if (past.has(document.uri)) return;
+
+  charts.changed(document);
+  closed.changed(document.uri);
+  diagnostics.changed(document);
+}
+
+function stopChecking({ charts, closed, diagnostics }: Checkers, uri: string): void {
+  charts.closed(uri);
+  closed.closed(uri);
+  diagnostics.closed(uri);
 }
 
 /** Reads what open manifests need from the connected cluster, and checks them again when it arrives. */
@@ -205,13 +266,14 @@ async function searchWorkspace(
   port: Connection,
   parts: LanguageParts,
   checkers: Checkers,
-): Promise<WorkspaceFiles | undefined> {
+): Promise<WatchedWorkspace | undefined> {
   const { editor, worker, documents, startProgress } = parts;
   const { projects, objects, closed, charts, diagnostics } = checkers;
   const progress = startProgress('Checking selectors against the workspace', false);
   projects.forget();
+  checkers.past.pathsChanged();
 
-  const files = await watchWorkspace(port, {
+  const watched = await watchWorkspace(port, {
     editor,
     worker,
     objects,
@@ -229,7 +291,7 @@ async function searchWorkspace(
   // The index knows only the open documents that are files.
   if (objects.needsOthers(NO_PATH)) diagnostics.refresh();
   progress.end();
-  return files;
+  return watched;
 }
 
 /** Checks again whatever depends on the known CRDs: open documents, field selectors and query files. */
@@ -245,9 +307,10 @@ function recheckCustomResources({ analyses, closed, objects, diagnostics }: Chec
 /** Checks again whatever depends on these files. Without `paths`, the workspace's folders have changed. */
 function recheckChangedFiles(
   { documents }: LanguageParts,
-  { projects, diagnostics, closed, charts }: Checkers,
+  { projects, diagnostics, closed, charts, past }: Checkers,
   paths?: readonly string[],
 ): void {
+  past.pathsChanged(paths);
   projects.forget();
   const concernsAll = paths?.some(isProjectFile) ?? true;
 

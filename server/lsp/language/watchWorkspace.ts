@@ -31,6 +31,12 @@ export interface WatchParts {
   readonly onSave?: Event<{ readonly document: { readonly uri: string } }> | undefined;
 }
 
+export interface WatchedWorkspace {
+  readonly files: WorkspaceFiles;
+  /** Reads the changes that the editor has not reported, such as those in folders that it does not watch. */
+  readonly catchUp: () => Promise<void>;
+}
+
 /**
  * Indexes the workspace's files, and keeps the index current. Resolves when the workspace is read.
  * Without `onSave`, rejects if the editor refuses to watch.
@@ -38,7 +44,7 @@ export interface WatchParts {
 export async function watchWorkspace(
   port: Connection,
   { editor, worker, objects, closed, charts, definitionsChanged, filesChanged, onSave }: WatchParts,
-): Promise<WorkspaceFiles> {
+): Promise<WatchedWorkspace> {
   // The worker limits the time and memory that a file may take.
   const files: WorkspaceFiles = new WorkspaceFiles({
     signal: worker.disposed,
@@ -74,20 +80,26 @@ export async function watchWorkspace(
     filesChanged();
     void readFolders();
   });
-  const changed = (paths: readonly string[]): void => {
+  const isIndexed = (path: string): boolean => hasManifestExtension(path) && files.isSearched(path);
+  const changed = (paths: readonly string[]): Promise<void> => {
     filesChanged(paths);
     charts.refresh(paths);
 
     // The search skips these, but a patch may have any name, and be in any folder.
     for (const path of paths) {
-      if (!hasManifestExtension(path) || !files.isSearched(path)) objects.setSaved(path, undefined);
+      if (!isIndexed(path)) objects.setSaved(path, undefined);
     }
 
-    void readAgain(paths);
+    return readAgain(paths);
   };
 
-  port.onDidChangeWatchedFiles(({ changes }) => changed(localPaths(changes)));
-  onSave?.(({ document }) => changed(localPaths([document])));
+  const catchUp = async (): Promise<void> => {
+    objects.forgetUnsearched(isIndexed);
+    await changed(await files.findChanges());
+  };
+
+  port.onDidChangeWatchedFiles(({ changes }) => void changed(localPaths(changes)));
+  onSave?.(({ document }) => void changed(localPaths([document])));
   objects.readAgain = (path) => void readAgain([path]);
 
   // Watch first, so that no change during the search is missed.
@@ -95,7 +107,7 @@ export async function watchWorkspace(
     if (onSave === undefined) throw error;
   });
   await readFolders();
-  return files;
+  return { files, catchUp };
 }
 
 function mayHaveFindings(path: string, text: string): boolean {

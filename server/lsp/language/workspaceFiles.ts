@@ -1,4 +1,5 @@
 /** Reads the saved files of the workspace, for their CustomResourceDefinitions and objects. */
+import { lstatSync } from 'node:fs';
 import { lstat } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -10,6 +11,8 @@ import {
   readAtOnce,
   SKIPPED_FOLDERS,
 } from '#common/files/manifestFiles';
+import { systemClock } from '#common/time/clock';
+import { Turns } from '#common/time/turns';
 import { isKustomization } from '#selectors/language/manifest/fields/kubeObject';
 import { isKubeObject } from '#selectors/language/manifest/prefilter';
 import type { FileSummary } from '#selectors/language/manifest/summaries/summary';
@@ -55,8 +58,8 @@ export class WorkspaceFiles {
   /** The paths whose search stopped at a limit, so that any file in them may be unread. */
   readonly unfinished = new Set<string>();
   private folders: readonly string[] = [];
-  /** The files that were read. */
-  private readonly known = new Set<string>();
+  /** The files that were read, each with its `stampOf` at that time. */
+  private readonly known = new Map<string, string>();
   private readonly definitions = new Map<string, readonly KnownCustomResource[]>();
   /** The paths that have been seen as folders. Only these can have known paths below them. */
   private readonly seenFolders = new Set<string>();
@@ -70,7 +73,31 @@ export class WorkspaceFiles {
   /** All files, once no change waits to be read. */
   async paths(): Promise<string[]> {
     await this.reading;
-    return [...this.known];
+    return [...this.known.keys()];
+  }
+
+  /** Finds the files that were created, changed or deleted since they were read. Reads none. */
+  async findChanges(): Promise<string[]> {
+    await this.reading;
+    const changed = [];
+    const turns = new Turns(systemClock);
+    for (const [file, stamp] of [...this.known]) {
+      if (turns.due()) await turns.give();
+      if (stampOf(file) !== stamp) changed.push(file);
+    }
+
+    // After a search that stopped at a limit, an unknown file need not be new.
+    if (this.unfinished.size > 0) return changed;
+
+    for await (const file of this.filesOf(this.folders, this.limits.folders)) {
+      if (!this.known.has(file)) changed.push(file);
+    }
+
+    return changed;
+  }
+
+  private get limits(): Limits {
+    return { ...WORKSPACE_LIMITS, ...this.parts.limits };
   }
 
   /** Resolves when the new folders are read. */
@@ -94,7 +121,7 @@ export class WorkspaceFiles {
     );
     this.outdated.clear();
     const gone = this.forget(new Set(paths));
-    const left = { ...WORKSPACE_LIMITS, ...this.parts.limits };
+    const left = this.limits;
     const searched = paths.filter((path) => this.isSearched(path));
     for (const folder of searched.map(dirname).flatMap(withParents)) this.seenFolders.add(folder);
     const files = new Set<string>();
@@ -147,8 +174,8 @@ export class WorkspaceFiles {
   private forget(paths: ReadonlySet<string>): string[] {
     const isBelow = (path: string): boolean => withParents(path).some((each) => paths.has(each));
     const hasFolder = [...paths].some((path) => this.seenFolders.has(path));
-    const removeFrom = (all: Set<string>): string[] =>
-      (hasFolder ? [...all].filter(isBelow) : [...paths]).filter((path) => all.delete(path));
+    const removeFrom = (all: Set<string> | Map<string, string>): string[] =>
+      (hasFolder ? [...all.keys()].filter(isBelow) : [...paths]).filter((path) => all.delete(path));
     removeFrom(this.skipped);
     removeFrom(this.unfinished);
     const gone = removeFrom(this.known);
@@ -197,6 +224,7 @@ export class WorkspaceFiles {
     if (!mayRead) return false;
 
     const { parse, summarize, indexed } = this.parts;
+    const stamp = stampOf(file);
     const bytes = readAtOnce(file, left.fileBytes) ?? new Uint8Array();
     if (bytes.length === 0) {
       // A file that has content and gave no bytes is unreadable or too large.
@@ -214,7 +242,7 @@ export class WorkspaceFiles {
       left.manifestBytes -= bytes.length;
     }
 
-    this.known.add(file);
+    this.known.set(file, stamp);
     if (HAS_DEFINITION.test(text)) this.definitions.set(file, await parse(text));
     indexed(file, await summarize(file, text));
     return true;
@@ -228,6 +256,16 @@ export class WorkspaceFiles {
 
     this.reported = json;
     this.parts.changed(resources);
+  }
+}
+
+/** Changes whenever the file does. Unlike the time of modification, `ctime` cannot be set back. */
+function stampOf(file: string): string {
+  try {
+    const { ino, size, ctimeMs } = lstatSync(file);
+    return `${ino} ${size} ${ctimeMs}`;
+  } catch {
+    return '';
   }
 }
 

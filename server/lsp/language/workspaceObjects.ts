@@ -39,6 +39,7 @@ export class WorkspaceObjects {
   constructor(
     private readonly changed: (uris: readonly string[]) => void = () => undefined,
     private readonly mayReadKustomizations: () => boolean = () => false,
+    private readonly isPast: (uri: string) => boolean = () => false,
   ) {}
 
   /** Call `flush` after the last of several files. */
@@ -55,10 +56,17 @@ export class WorkspaceObjects {
     this.index.set(path, current && this.firstRead.addTo(path, current));
   }
 
+  /** Forgets what the checks have read from files that the search skips, which may have changed unseen. */
+  forgetUnsearched(isSearched: (path: string) => boolean): void {
+    this.kustomize = new KustomizeContext();
+    const patches = [...this.index.overlays.editFiles.keys()];
+    for (const path of patches) if (!isSearched(path)) this.index.touchPatch(path);
+  }
+
   /** Returns where to check the document. */
   setOpen(uri: string, summary: FileSummary | undefined, text?: string): IndexedPath {
     const path = localPath(uri);
-    if (path === undefined) return indexAlone(summary, NO_PATH);
+    if (path === undefined || this.isPast(uri)) return indexAlone(summary, NO_PATH);
 
     this.open.set(path, uri);
     if (text !== undefined) this.openTexts.set(path, text);

@@ -124,8 +124,10 @@ function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
     names.length === 0
       ? 'to list the etcd keys that start with it, type it in double quotes'
       : nearestText(names);
+
+  // Never an error: the names are remembered, and the run looks the resource up again.
   return known.certain
-    ? problem('error', `There is no resource "${cellText(word)}": ${nearest}.`)
+    ? problem('warning', `There is no resource "${cellText(word)}": ${nearest}.`)
     : problem(
         'warning',
         `"${cellText(word)}" is not a built-in resource: ${nearest}. Custom resources are looked up when the list runs.`,

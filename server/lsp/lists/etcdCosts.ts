@@ -36,6 +36,7 @@ interface CostDeps extends Pick<Services, 'holder'> {
 interface OwnRun extends Pick<FinishedList, 'connection' | 'prepared'> {
   readonly total: ListTotal;
   readonly pageEnds: PageEnds;
+  readonly isContinued?: boolean;
 }
 
 export class EtcdCosts {
@@ -68,7 +69,8 @@ export class EtcdCosts {
     if (position && !before) return;
 
     const total = addTotals(before?.total ?? null, list.total, query.limit);
-    keep(this.ownRuns, listId, { ...(before ?? list), total, pageEnds: list.pageEnds });
+    const run = before ? { ...before, isContinued: true } : list;
+    keep(this.ownRuns, listId, { ...run, total, pageEnds: list.pageEnds });
   }
 
   /** Keeps a list through an API server that succeeded. Sends nothing. */
@@ -83,6 +85,8 @@ export class EtcdCosts {
 
     // In order, since a page begins where the last one was counted.
     const inOrder = async (): Promise<ServedList[]> => {
+      if (!before) await list.connection.rereadVersion?.();
+
       const earlier = (await before?.workOut()) ?? [];
       const workedOut = await workOutPages(list.connection.closed);
       return [...earlier, { ...list.total, workedOut }];
@@ -119,16 +123,19 @@ export class EtcdCosts {
     };
   }
 
-  private async planOfOwnRun({ connection, prepared, total, pageEnds }: OwnRun): Promise<CostPlan> {
+  private async planOfOwnRun(run: OwnRun): Promise<CostPlan> {
+    const { connection, prepared, total, pageEnds, isContinued } = run;
     const { pages, bytes } = pageEnds;
     const kind = kindNames(prepared.target);
     const isDirect = prepared.target.kind === 'values';
     const measured = measuredPlan({ total, state: 'done', pages, bytes, kind, isDirect });
     if (connection.id.kind === 'demo' || isDirect) return measured;
 
-    await this.deps.holder.describing;
+    // The cluster may have been upgraded since the last run.
+    const { holder } = this.deps;
+    await (isContinued ? holder.describing : holder.describe(connection, connection.closed));
     const { serverOfOwnRun } = await import('#explain/answer/planOfRun');
-    const facts = connectionFacts(this.deps.holder, this.deps.settings.current);
+    const facts = connectionFacts(holder, this.deps.settings.current);
     const etcd = connection.requireEtcd('receipt').reader;
     const yours = await serverOfOwnRun(prepared, facts, {
       pageEnds,

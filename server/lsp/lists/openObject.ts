@@ -48,6 +48,7 @@ export function registerOpenObject(router: Router): void {
 
     if (stored === undefined) throw badRequest(notFoundMessage(key, revision, compacted));
 
+    await recallDefinition(params.resource, connection, signal);
     const object = { ...renderObject(stored, params, connection), ...historyKey(key, connection) };
     if (revision === 0n || params.needsRevision === true) return object;
     if (params.summaryOnly) return { ...object, text: '', ...(compacted && { isCompacted: true }) };
@@ -125,6 +126,19 @@ function parseRevision(text: string): bigint {
 function decode({ key, value }: StoredEntry, { etcd }: Source): StoredObject {
   const plain = etcd ? readByKey(etcd, value, key) : value;
   return decodeObject(plain, metadataFields(true), undefined, 'metadata');
+}
+
+/** Reads a CRD that Refresh has dropped since the list ran. Without it, an object opens in its stored version. */
+async function recallDefinition(
+  resource: string,
+  connection: OpenConnection,
+  signal: AbortSignal,
+): Promise<void> {
+  const { source } = connection;
+  if (source.etcd === undefined || listedTarget(resource, connection) !== undefined) return;
+
+  const notice = (): undefined => undefined;
+  await source.findTarget({ resource, namespace: '' }, { signal, notice }).catch(() => undefined);
 }
 
 /** Renders the object in the version that `etcd-list get` prints. */

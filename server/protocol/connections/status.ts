@@ -77,6 +77,10 @@ export type ConnectionStatus =
       readonly rangeStreamEvidence?: string;
       /** Set while no endpoint answers. */
       readonly unreachable?: Outage;
+      /** The checks of an API server's `/readyz` that failed at the last Refresh, such as `etcd`. */
+      readonly notReady?: readonly string[];
+      /** Grows whenever the names that were read from this connection become outdated. */
+      readonly refreshes?: number;
       readonly replaced?: Replacement;
       /** For a snapshot whose data may be wrong: sentences that say why. */
       readonly damage?: string;

@@ -97,7 +97,7 @@ const EDITOR: Budget[] = [
     action: 'press Refresh',
     after: [connect, open('service.yaml')],
     steps: [refresh],
-    most: { requests: [12, 34, 34], refused: [4, 1, 0], metrics: 1 },
+    most: { requests: [13, 35, 35], refused: [4, 1, 0], metrics: 1 },
     shows: /"pods"/,
   },
   {
@@ -251,7 +251,7 @@ const EDITOR: Budget[] = [
     action: 'run a list of Secrets',
     after: [connect],
     steps: [runList(SECRETS)],
-    most: { requests: 1, refused: [1, 1, 0], secrets: 1 },
+    most: { requests: [1, 1, 2], refused: [1, 1, 0], secrets: 1 },
     shows: adminSees(/"returned":1/),
   },
   {
@@ -309,7 +309,7 @@ const EDITOR: Budget[] = [
     action: 'check the workspace',
     after: [connect, open('service.yaml')],
     steps: [ask('etcdList/checkWorkspace', null)],
-    most: { requests: 0 },
+    most: { requests: [5, 30, 30] },
     shows: /"errors":0/,
   },
   {

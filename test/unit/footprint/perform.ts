@@ -4,13 +4,11 @@ import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { beforeAll, expect } from 'vitest';
 import { ResponseError } from 'vscode-jsonrpc/node';
-import type { StartThread } from '#lsp/language/documentWorker';
-import { openDocument } from '#selectors/language/openDocument';
-import { RequestHandler } from '#selectors/language/worker/requestHandler';
 import { startClient } from '#test/processes/lspClient';
 import type { Reply } from '../../fault/sweep/contextCluster';
 import { send, useContextServer } from '../../fault/sweep/contextServer';
 import { inVirtualTime } from '../../fault/sweep/virtualTime';
+import { inThisThread } from '../support/inThisThread';
 import type { Budget, ByRole } from './budgets';
 import { FILES, ROLES, type Role } from './shop';
 import { untilQuiet, type Step, type User } from './steps';
@@ -30,19 +28,6 @@ interface Shop {
 }
 
 const HOUR_MS = 3_600_000;
-
-/** The clock would not wait for a real thread. */
-const inThisThread: StartThread = ({ received }) => {
-  const handler = new RequestHandler(openDocument);
-  return {
-    send(message) {
-      const answer = handler.handle(message);
-      if (answer !== undefined) queueMicrotask(() => received(structuredClone(answer)));
-    },
-    cancel: () => undefined,
-    end: () => undefined,
-  };
-};
 
 async function runSteps(steps: readonly Step[], user: User): Promise<string> {
   const shown: string[] = [];

@@ -8,8 +8,8 @@ import type { Store } from '../store';
 export type NameKind = 'resources' | 'namespaces';
 
 export class NameSuggestions {
-  /** The number of the connection that each kind was last loaded from. */
-  private readonly asked: Record<NameKind, number> = { resources: -1, namespaces: -1 };
+  /** The connection that each kind was last loaded from, and the number of its refreshes. */
+  private readonly asked: Record<NameKind, string> = { resources: '', namespaces: '' };
   private readonly failed = new Set<NameKind>();
   /** The number of the connection whose resources are being read. */
   private reading: number | undefined;
@@ -20,18 +20,19 @@ export class NameSuggestions {
   ) {}
 
   /**
-   * To be called when a box is entered or used; asks once of each connection, and what failed again
-   * when the box is entered. Without names typing still works, so a failure is not shown: a user may be
+   * To be called when a box is entered or used; asks once of each connection and after each Refresh,
+   * and what failed again when the box is entered. Without names typing still works, so a failure is not shown: a user may be
    * kept to a part of what is stored.
    */
   async offer(what: NameKind, entered: boolean): Promise<void> {
     const { store, asked, failed } = this;
     const { connectionNumber, status } = store.state;
-    const isAgain = asked[what] === connectionNumber;
+    const source = [connectionNumber, status.state === 'connected' && status.refreshes].join();
+    const isAgain = asked[what] === source;
     if (isAgain && !(entered && failed.has(what))) return;
     if (what === 'namespaces' && status.state !== 'connected') return;
 
-    asked[what] = connectionNumber;
+    asked[what] = source;
     failed.delete(what);
     const current = (): boolean => store.state.connectionNumber === connectionNumber;
     try {

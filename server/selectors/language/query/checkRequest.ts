@@ -109,7 +109,11 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
       continue: source,
       named: name !== undefined,
     });
-  const request = diagnostics.some(isError) ? undefined : written;
+
+  // A run reads the CRD again, and then decides on its fields.
+  const stopsRun = (found: Diagnostic): boolean =>
+    isError(found) && !(found.code === 'unsupported-field' && target?.isFromDefinition === true);
+  const request = diagnostics.some(stopsRun) ? undefined : written;
   const continued = parsed.options.get('continue');
   if (request !== undefined && continued !== undefined) {
     diagnostics.push(...context.names.checkSource({ request, target: from }, valueSpan(continued)));

@@ -65,6 +65,8 @@ export interface ResolvedResource {
   readonly namespaced: boolean | undefined;
   /** Undefined if any field is accepted. */
   readonly fields: KnownSelectableFields | undefined;
+  /** Set if `fields` come from a CRD, which may have changed since it was read. */
+  readonly isFromDefinition?: boolean;
   readonly target: SelectorTarget;
 }
 
@@ -162,7 +164,7 @@ export function customResourceOf(known: KnownCustomResource, version: string): R
   const word = version === '' ? name : versioned(plural, version, group);
   const fields =
     selectablePaths && customSelectableFieldsOf(namespaced ?? true, selectablePaths, plural);
-  return { ...unverifiedResource(word, name), namespaced, fields };
+  return { ...unverifiedResource(word, name), namespaced, fields, isFromDefinition: true };
 }
 
 /** Built-in names to consider; distant ones are dropped again. */

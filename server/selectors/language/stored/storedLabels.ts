@@ -58,6 +58,8 @@ export interface StoredLabels {
   ): Promise<LabelIndex | undefined>;
   /** How long ago the cached index was read. */
   ageMs(resource: string, namespace: string | undefined): number | undefined;
+  /** Whether the cached index is older than the settings allow. */
+  isOld(resource: string, namespace: string | undefined): boolean;
   /** Call it when a document is closed. */
   forget(uri: string): void;
   state(resource: string, namespace: string | undefined): StoredLabelsState;

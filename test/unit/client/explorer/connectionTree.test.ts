@@ -165,6 +165,29 @@ it('shows the counts of a source without keys, and asks for no sizes or namespac
   expect(connections.contexts.find).toHaveBeenLastCalledWith(true);
 });
 
+it('gives the counts of an API server no time, since they lag', async () => {
+  const { tree } = setup({ ...connected, source: eks, cannot: { keys: 'no keys' } });
+  const [, open] = await tree.getChildren();
+  expect(tree.getTreeItem(await first(tree, open)).tooltip).toMatch(/Estimated by the API server$/);
+});
+
+it('shows an API server that is not ready', async () => {
+  const { tree } = setup({
+    ...connected,
+    source: eks,
+    kubernetesVersion: 'v1.34.0',
+    notReady: ['etcd'],
+  });
+  const [, open] = await tree.getChildren();
+  expect(open).toMatchObject({ description: 'not ready', hasWarning: true });
+});
+
+it('lets the language server read again at the Refresh of a snapshot', async () => {
+  const { tree, lsp } = setup({ ...connected, source: { kind: 'snapshot', id: '/a.db' } });
+  await tree.refresh();
+  expect(lsp.asked).toMatchObject([{ method: 'etcdList/probe' }]);
+});
+
 it('reads the kubeconfig at Refresh even if the open context does not answer', () => {
   const { tree, lsp, connections } = setup({ ...connected, source: eks });
   vi.spyOn(lsp, 'request').mockReturnValue(new Promise<never>(() => undefined));

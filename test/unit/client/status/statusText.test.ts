@@ -167,6 +167,12 @@ describe('statusView', () => {
     },
   );
 
+  it('warns of an API server that is not ready, and names the failed checks', () => {
+    const { text, tooltip } = view({ ...connected, notReady: ['etcd', 'shutdown'] });
+    expect(text).toBe('$(warning) etcd prod · not ready');
+    expect(tooltip).toContain('etcd, shutdown');
+  });
+
   it('does not repeat the problem of a member', () => {
     const problem = 'etcd at b:1 cannot be reached: check the address.';
     const { tooltip, label } = view({

@@ -125,6 +125,7 @@ export const nothingStored: StoredLabels = {
   state: () => ({ state: 'idle' }),
   requestIndex: () => undefined,
   ageMs: () => undefined,
+  isOld: () => false,
   forget: () => undefined,
   whenNamespaces: () => Promise.resolve(undefined),
   customResources: [],

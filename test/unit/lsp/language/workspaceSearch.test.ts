@@ -71,7 +71,7 @@ describe('the limits of a search', () => {
 describe('a file event', () => {
   it('walks the known paths only if it names a folder', async () => {
     const { root, files } = await search({ 'a/pod.yaml': POD, 'main.o': '' });
-    const walk = vi.spyOn(files['known'], Symbol.iterator as never);
+    const walk = vi.spyOn(files['known'], 'keys');
     for (const name of ['main.o', 'gone.o', 'a/pod.yaml']) {
       await files.pathsChanged([join(root, name)]);
     }

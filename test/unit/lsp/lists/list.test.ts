@@ -82,6 +82,7 @@ async function listing(
     settings,
     sendEvents,
     onTaken: () => undefined,
+    onRun: () => undefined,
     startProgress: () => ({
       signal: new AbortController().signal,
       report: (text) => report?.(text),

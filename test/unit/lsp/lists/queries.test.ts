@@ -229,7 +229,7 @@ describe('with a connection', () => {
     const entries = await client.request('etcdList/resources', null);
     const entry = entries.find(({ name }) => name === 'widgets.example.com');
     expect(entry).toMatchObject({ kind: 'Widget', shortNames: ['wd'], stored: true });
-    expect((await check({ resource: 'podz' })).problems[0]).toMatchObject({ severity: 'error' });
+    expect((await check({ resource: 'podz' })).problems[0]).toMatchObject({ severity: 'warning' });
     expect((await check({ resource: 'foo' })).problems[0]?.message).toContain('in double quotes');
     expect((await check({ resource: '"foo"' })).problems).toEqual([]);
     const one = await list({ resource: 'nodes', fieldSelector: 'metadata.name=node-0' });

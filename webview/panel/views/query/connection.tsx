@@ -58,7 +58,8 @@ export function Connection({ state, controller }: ViewProps): VNode {
   const { status } = state;
   const isUnreachable = status.state === 'connected' && status.unreachable !== undefined;
   const errors = status.state === 'connected' ? nameErrors(status.members) : '';
-  const warning = isUnreachable ? 'unreachable' : errors;
+  const problem = status.state === 'connected' && status.notReady ? 'not ready' : errors;
+  const warning = isUnreachable ? 'unreachable' : problem;
   const hasWarning =
     warning !== '' || (status.state === 'connected' && status.damage !== undefined);
   return (

@@ -1,0 +1,290 @@
+import { readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { stringify } from 'yaml';
+import { systemClock } from '#common/time/clock';
+import { deployment, service } from '#test/objects/kubeObjects';
+import { query, rowsOf } from '#test/processes/lspClient';
+import { tempFolder } from '#test/tempFolder';
+import { asBackup, asContext, asDemo, Cluster, type ClusterSource } from './cluster';
+import { Editor } from './editor';
+
+const KILNS = 'kilns.pottery.example';
+const FILES = {
+  'mail.yaml': stringify(service('mail', { app: 'mail' })),
+  'silo.yaml': stringify(deployment('silo', { app: 'tower' })),
+  'stock.etcdlist': 'kubectl get pods -A -l app=maul\n',
+  'kilns.etcdlist': `kubectl get ${KILNS} -n shop --field-selector spec.glaze=blue\n`,
+};
+
+async function start<S extends ClusterSource>(
+  open: (cluster: Cluster) => Promise<S>,
+  ...tabs: (keyof typeof FILES)[]
+) {
+  const cluster = new Cluster();
+  const source = await open(cluster);
+  const editor = await Editor.start(tempFolder(FILES));
+  await source.connect(editor.client);
+  for (const name of tabs) await editor.open(name);
+  await editor.look();
+  return { cluster, source, editor };
+}
+
+/** Moves the clock that ages are read from. */
+function passMinutes(minutes: number): void {
+  const now = performance.now.bind(performance);
+  const spy = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => now() + minutes * 60_000);
+  onTestFinished(() => spy.mockRestore());
+}
+
+describe('Run', () => {
+  it('lists a CRD that is new, or has gained a short name or a field', async () => {
+    const { cluster, editor } = await start(asContext);
+    await editor.client.request('etcdList/resources', null);
+    const listed = { rows: ['a'], warnings: [] };
+    cluster.kilns = { shortNames: [], fields: [] };
+    expect(await editor.run({ resource: KILNS })).toMatchObject(listed);
+    cluster.kilns = { shortNames: ['kl'], fields: [] };
+    expect(await editor.run({ resource: 'kl' })).toMatchObject(listed);
+    cluster.kilns = { shortNames: [], fields: ['spec.glaze'] };
+    expect(await editor.run({ resource: KILNS, fieldSelector: 'spec.glaze=' })).toMatchObject(
+      listed,
+    );
+  });
+
+  it('stops calling a resource unknown once it has listed it, even without its CRD', async () => {
+    const { cluster, editor } = await start(asContext);
+    await editor.client.request('etcdList/resources', null);
+    cluster.kilns = { shortNames: [], fields: [] };
+    const asked = query({ resource: KILNS, limit: '5' });
+    await editor.client.request('etcdList/list', {
+      listId: 'a',
+      query: asked,
+      follow: false,
+      confirmed: true,
+    });
+    const { problems } = await editor.client.request('etcdList/check', asked);
+    expect(problems[0]?.message).toContain('is a custom resource');
+  });
+
+  it('is still stopped by a selector that no CRD can make valid', async () => {
+    const { cluster, editor } = await start(asContext);
+    cluster.kilns = { shortNames: [], fields: [] };
+    await editor.run({ resource: KILNS });
+    const severities = async (resource: string, fieldSelector: string) => {
+      const check = await editor.client.request(
+        'etcdList/check',
+        query({ resource, fieldSelector }),
+      );
+      return check.problems.map(({ severity }) => severity);
+    };
+    expect(await severities(KILNS, 'spec.glaze=blue')).toEqual(['warning']);
+    expect(await severities(KILNS, 'spec.glaze')).toEqual(['error']);
+    expect(await severities('pods', 'spec.glaze=blue')).toEqual(['error']);
+  });
+
+  it('is offered in a query file for a field that the remembered CRD lacks', async () => {
+    const { cluster, editor } = await start(asContext, 'kilns.etcdlist');
+    cluster.kilns = { shortNames: [], fields: [] };
+    await editor.run({ resource: KILNS });
+    expect(await editor.look()).toMatchObject({
+      lenses: { 'kilns.etcdlist': ['Run', 'Explain'] },
+      problems: [expect.stringContaining('unsupported-field')],
+    });
+
+    cluster.kilns = { shortNames: [], fields: ['spec.glaze'] };
+    await editor.run({ resource: KILNS });
+    expect((await editor.look()).problems).toEqual([]);
+  });
+
+  it('explains an empty list from new counts, with three more requests', async () => {
+    const { cluster, source, editor } = await start(asContext);
+    const empty = { labelSelector: 'app=mail,tier=front' };
+    await editor.run(empty);
+    cluster.pods.set('web-1', 'mail');
+    const before = source.requests.length;
+    expect(await editor.run(empty)).toMatchObject({
+      why: [{ terms: [{ matches: 0 }, { matches: 3 }] }],
+    });
+    expect(source.requests.slice(before).map(({ url }) => url?.replace(/\?.*/, ''))).toEqual([
+      ...['/api/v1/namespaces/shop/pods', '/version'],
+      ...['/api/v1/namespaces/shop/pods', '/api/v1/namespaces/shop/pods'],
+    ]);
+  });
+
+  it('removes the mark of a label that it has found, also from a query of all namespaces', async () => {
+    const { cluster, editor } = await start(asContext, 'stock.etcdlist');
+    expect(editor.problems).toEqual([expect.stringContaining('No Pod')]);
+    cluster.pods.set('maul-1', 'maul');
+    await editor.run({ labelSelector: 'app=maul' });
+    expect((await editor.look()).problems).toEqual([]);
+  });
+
+  it('corrects a lens that counts more than it has found', async () => {
+    const { cluster, editor } = await start(asContext, 'mail.yaml');
+    cluster.pods.delete('mail-2');
+    await editor.run({ labelSelector: 'app=mail' });
+    expect((await editor.look()).lenses['mail.yaml']).toEqual([expect.stringContaining('1 of 2')]);
+  });
+
+  it.each([
+    ['agrees with it', { labelSelector: 'app=mail' }],
+    ['stops at its limit', { labelSelector: 'app=mail', limit: '1' }],
+    ['has a field selector', { fieldSelector: 'metadata.name=web-1' }],
+    ['has a filter of ours', { contains: 'web-1' }],
+    ['is of another resource', { resource: 'services', labelSelector: 'app=none' }],
+  ])('keeps a count if it %s', async (_, part) => {
+    const { editor } = await start(asDemo, 'mail.yaml');
+    const asked = query({ namespace: 'shop', limit: '500', ...part });
+    await editor.client.request('etcdList/list', {
+      listId: 'a',
+      query: asked,
+      follow: false,
+      confirmed: true,
+    });
+    expect(await editor.lenses('mail.yaml')).toEqual([expect.stringContaining('2 of 3')]);
+  });
+
+  it.each([
+    ['a context', asContext],
+    ['an etcd', asDemo],
+  ])('prices the version that %s has now', async (_, open) => {
+    const { cluster, source, editor } = await start<ClusterSource>(open);
+    expect(await editor.run({})).toHaveProperty('versions', expect.arrayContaining(['1.30']));
+    cluster.minor = 36;
+    source.update();
+    expect(await editor.run({})).toMatchObject({ versions: ['1.36'] });
+  });
+
+  it("reads a context's metrics again only after an upgrade", async () => {
+    const { cluster, source, editor } = await start(asContext);
+    const scrapes = () => source.requests.filter(({ url }) => url === '/metrics').length;
+    await editor.run({});
+    expect(scrapes()).toBe(1);
+    cluster.minor = 34;
+    await editor.run({});
+    expect(scrapes()).toBe(2);
+  });
+});
+
+describe('Refresh', () => {
+  it.each([
+    ['a context', asContext],
+    ['an etcd', asDemo],
+  ])('reads again what the open files show of %s', async (_, open) => {
+    const { cluster, source, editor } = await start<ClusterSource>(open, 'mail.yaml', 'silo.yaml');
+    expect(editor.problems).toContainEqual(expect.stringContaining('immutable-selector'));
+    cluster.pods.delete('mail-2');
+    cluster.hasDeployment = false;
+    source.update();
+    await editor.refresh();
+    const { lenses, problems } = await editor.look();
+    expect(lenses['mail.yaml']).toEqual([expect.stringContaining('1 of 2')]);
+    expect(problems).not.toContainEqual(expect.stringContaining('immutable-selector'));
+  });
+
+  it('says while the API server has lost its etcd', async () => {
+    const { cluster, editor } = await start(asContext);
+    cluster.isEtcdUp = false;
+    expect(await editor.refresh()).toMatchObject({ notReady: ['etcd'] });
+    cluster.isEtcdUp = true;
+    expect(await editor.refresh()).toMatchObject({ notReady: undefined });
+  });
+
+  it('lets a listed custom resource read its CRD again when a row is opened', async () => {
+    const { cluster, source, editor } = await start(asDemo);
+    cluster.kilns = { shortNames: [], fields: [] };
+    source.update();
+    await editor.run({ resource: KILNS });
+    await editor.refresh();
+    const key = Buffer.from('/registry/pottery.example/kilns/shop/a').toString('hex');
+    await editor.client.request('etcdList/openObject', {
+      resource: KILNS,
+      key,
+      revision: '',
+      reveal: false,
+    });
+    const { problems } = await editor.client.request('etcdList/check', query({ resource: KILNS }));
+    expect(problems).toEqual([]);
+  });
+});
+
+it('checks the workspace against the cluster as it is now', async () => {
+  const { cluster, editor } = await start(asContext, 'silo.yaml');
+  expect(await editor.checkWorkspace()).toMatchObject({ warnings: 1 });
+  cluster.hasDeployment = false;
+  expect(await editor.checkWorkspace()).toMatchObject({ warnings: 0 });
+});
+
+describe('an old count', () => {
+  it('has its time in the lens', async () => {
+    const { editor } = await start(asContext, 'mail.yaml');
+    expect(await editor.lenses('mail.yaml')).toEqual([expect.not.stringContaining('counted')]);
+    passMinutes(2);
+    expect(await editor.lenses('mail.yaml')).toEqual([
+      expect.stringMatching(/2 of 3 .*\(counted at .*\d\d:\d\d.*\)$/),
+    ]);
+  });
+
+  it('takes its names out of a hover whose new count differs', async () => {
+    const { cluster, editor } = await start(asContext, 'mail.yaml');
+    const hoverLater = async (minutes: number) => {
+      passMinutes(minutes);
+      await editor.hover('mail.yaml', 'app: mail');
+      await editor.look();
+      return editor.hover('mail.yaml', 'app: mail');
+    };
+    expect(await hoverLater(2)).toMatch(/2 of 3.*Matches: .*mail.*were read 2/s);
+    cluster.pods.delete('mail-1');
+    cluster.pods.delete('mail-2');
+    expect(await hoverLater(4)).toMatch(/^(?!.*Matches:).*Selects none/s);
+  });
+
+  it('leaves a hover whose names a save has read again', async () => {
+    const { cluster, editor } = await start(asContext, 'mail.yaml');
+    cluster.pods.delete('mail-1');
+    passMinutes(2);
+    await editor.client.notify('textDocument/didSave', {
+      textDocument: { uri: editor.uriOf('mail.yaml') },
+    });
+    await editor.look();
+    expect(await editor.hover('mail.yaml', 'app: mail')).toMatch(/^(?!.*2 of 3).*Matches: /s);
+  });
+});
+
+describe('a backup', () => {
+  const REPLACED = 'Another file has replaced this snapshot. Open it again.';
+
+  it('is refused once another file has its path, even half of one', async () => {
+    const { source, editor } = await start(asBackup);
+    writeFileSync(`${source.path}.new`, readFileSync(source.path).subarray(0, 5000));
+    renameSync(`${source.path}.new`, source.path);
+    const usage = editor.client.request('etcdList/usage', { runId: 'a', isExact: false });
+    await expect(usage).rejects.toThrow(REPLACED);
+    expect([await editor.run({}), await editor.refresh(), await editor.checkCluster()]).toEqual([
+      REPLACED,
+      REPLACED,
+      REPLACED,
+    ]);
+  });
+
+  it('still gives the next page of a list that began before', async () => {
+    const { source, editor } = await start(asBackup);
+    const { client } = editor;
+    const how = { query: query({ namespace: 'shop', limit: '2' }), follow: false, confirmed: true };
+    const { total } = await client.request('etcdList/list', { ...how, listId: 'a' });
+    source.update();
+    const position = { listId: 'a', continueToken: total.continue, rows: 2 };
+    await client.request('etcdList/list', { ...how, listId: 'b', position });
+    expect(rowsOf(client, 'b')).toMatchObject([{ name: 'web-1' }]);
+  });
+
+  it.each<[string, (path: string) => void]>([
+    ['touched', (path) => utimesSync(path, 1, 1)],
+    ['moved away', (path) => renameSync(path, `${path}.old`)],
+    ['deleted', (path) => rmSync(path)],
+  ])('stays readable if its file is %s', async (_, change) => {
+    const { source, editor } = await start(asBackup);
+    change(source.path);
+    expect(await editor.run({})).toMatchObject({ rows: ['mail-1', 'mail-2', 'web-1'] });
+  });
+});
