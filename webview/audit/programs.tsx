@@ -45,22 +45,26 @@ export function ProgramTable(props: ProgramsProps): VNode {
     return row.item?.findings[0] ?? report.findings.length;
   };
 
-  const ranked = (all: readonly Row<AuditItem>[]): Row<AuditItem>[] =>
-    all
-      .toSorted((a, b) => placeOf(a) - placeOf(b) || valueOf(b) - valueOf(a))
-      .map((row) => ({ ...row, children: ranked(row.children ?? []) }));
+  const ranked = (all: readonly Row<AuditItem>[], shown: number): Row<AuditItem>[] => {
+    const sorted = all.toSorted((a, b) => placeOf(a) - placeOf(b) || valueOf(b) - valueOf(a));
+    return (putsFindingsFirst ? withNotableRows(sorted, shown) : sorted).map((row) => ({
+      ...row,
+      children: ranked(row.children ?? [], MAX_REQUESTS),
+    }));
+  };
+
   const routine = table.rows.filter(({ item }) => putsFindingsFirst && item?.isRoutine);
-  const rows = ranked(table.rows.filter((row) => !routine.includes(row)));
+  const rows = ranked(table.rows.filter((row) => !routine.includes(row)), MAX_PROGRAMS - routine.length);
 
   // Behind the findings, the routine is the last row before "Show more".
-  rows.splice(MAX_PROGRAMS - 1, 0, ...ranked(routine));
+  rows.splice(MAX_PROGRAMS - 1, 0, ...ranked(routine, 1));
   const scale = Math.max(Number.MIN_VALUE, ...rows.map(valueOf));
   return (
     <TableView
       table={{ ...table, rows }}
       rankedColumn={table.columns.findIndex(({ header }) => header === title)}
       firstRows={[MAX_PROGRAMS, MAX_REQUESTS, MAX_REQUESTS]}
-      startsOpen={isMarked}
+      startsOpen={(row) => isMarked(row) || row.item?.notable === 'remark'}
       isMarked={isMarked}
       bar={(row) => (
         <div style={{ '--accent': `var(--${colorOf(row.item?.caller, colored)})` }}>
@@ -70,6 +74,13 @@ export function ProgramTable(props: ProgramsProps): VNode {
       buttons={({ item, cells }) => item && requestButtons(item, cells[0]?.text ?? '', send)}
     />
   );
+}
+
+/** Moves the notable rows up until they are among the first `shown`. The very first row keeps its place. */
+function withNotableRows(rows: readonly Row<AuditItem>[], shown: number): Row<AuditItem>[] {
+  const notable = rows.filter(({ item }) => item?.notable !== undefined);
+  const first = new Set([...new Set([...rows.slice(0, 1), ...notable, ...rows])].slice(0, shown));
+  return rows.toSorted((a, b) => Number(first.has(b)) - Number(first.has(a)));
 }
 
 /** The buttons that explain, run or show a logged request. `about` tells a screen reader which request it is. */

@@ -24,22 +24,25 @@ export function findBasis(
   const foundNothing = isFromEtcd && stored.keys === 0;
   if (foundNothing && asked && otherEtcdOf(asked, facts)) return { known: {}, text: '' };
 
-  const ofFacts = asked ? countedBasis(asked, facts) : { known: {}, text: '' };
+  // No mean gives the size of one object.
+  const ofFacts = asked && !asked.named ? countedBasis(asked, facts) : { known: {}, text: '' };
   const text = stored ? sourceText(stored, asked) : ofFacts.text;
 
   // The user's figures may be for another cluster.
   if (stored?.source.kind === 'given') return { known: stored, text };
 
   const known = { ...ofFacts.known, ...stored };
+
+  // The resource's mean size is also that of a namespace that has all of its objects.
+  const hasAll = known.keys !== undefined && known.keys === known.resourceKeys;
+  if (hasAll) known.bytesPerKey ??= known.resourceBytesPerKey;
+
   const cost = stored?.source.kind === 'served' ? stored.source.cost : undefined;
   const ownReads = cost && `${counted(cost.requests, 'list')} of our own, ${bytesText(cost.bytes)}`;
   if (!asked?.labelSelector && !asked?.fieldSelector) return { known, text, ownReads };
 
-  const origin = facts.stored.get(requestedResourceOf(asked).name)?.origin;
-  const isContext = stored?.source.kind === 'served' || origin?.kind === 'context';
-
   // A selector's matches may be far from the mean size, so only a sample of them gives their size.
-  return { known: isContext ? { matchSizes: 'unknown', ...known } : known, text, ownReads };
+  return { known: { matchSizes: 'unknown', ...known }, text, ownReads };
 }
 
 function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateBasis {
@@ -56,8 +59,8 @@ function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateB
 
   const known = knownFromCounts(stored, name, asked.namespace);
   const sized = known.bytesPerKey ? ` of about ${bytesText(known.bytesPerKey.likely)}` : '';
-  const average = own ? '' : ', and an average namespace';
-  const text = `${counted(count.keys, 'object')}${sized} in ${originName(count.origin)}${average}`;
+  const where = own ? '' : ', in all namespaces';
+  const text = `${counted(count.keys, 'object')}${sized} in ${originName(count.origin)}${where}`;
   return { known, text };
 }
 

@@ -6,7 +6,10 @@ import type { KnownObjects } from './model';
 /** Stored objects by `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` for a counted namespace. */
 export type ObjectCounts = ReadonlyMap<string, StoredObjects>;
 
-/** Picks the counts and mean sizes for one list's estimate. An empty `namespace` means all namespaces. */
+/**
+ * Picks the counts and mean sizes for one list's estimate. An empty `namespace` means all namespaces.
+ * Namespaces differ too much for a mean, so one that was not counted has neither a count nor a size.
+ */
 export function knownFromCounts(
   counts: ObjectCounts,
   resource: string,
@@ -14,14 +17,12 @@ export function knownFromCounts(
 ): KnownObjects {
   const all = counts.get(resource);
   const range = namespace === '' ? all : counts.get(`${resource}/${namespace}`);
-  const sized = meanSize(range) === undefined ? all : range;
   return {
     keys: range?.keys,
-    bytesPerKey: meanSize(sized),
-    inflatedBytesPerKey: meanSize(sized, 'inflatedBytes'),
+    bytesPerKey: meanSize(range),
+    inflatedBytesPerKey: meanSize(range, 'inflatedBytes'),
     resourceKeys: all?.keys,
     resourceBytesPerKey: meanSize(all),
-    namespaces: counts.get('namespaces')?.keys,
     nodes: counts.get('nodes')?.keys,
   };
 }

@@ -46,13 +46,11 @@ function withDeletes({ kind, hasCache }: CostedPlan, work: KnownWork): KnownWork
 }
 
 /** Marks the figures that a sample leaves open. */
-function withDoubts(work: KnownWork, { matches, keys }: KnownObjects): KnownWork {
+function withDoubts(work: KnownWork, { matches }: KnownObjects): KnownWork {
   if (matches?.kind !== 'share') return work;
   if (matches.share.low === matches.share.high && matches.counted !== true) return work;
 
-  const mark = (figure: Figure | undefined): Figure | undefined =>
-    // The range of an average namespace is wide for another reason.
-    figure && (keys !== undefined || figure.likely === 0) ? withDoubt(figure) : figure;
+  const mark = (figure: Figure | undefined): Figure | undefined => figure && withDoubt(figure);
   return {
     ...work,
     lists: mark(work.lists),
@@ -101,9 +99,9 @@ function withMatches(plan: CostedPlan, work: KnownWork, matches: Matches): Known
   return { ...unknown, scanned, keys: undefined, replyKeys: undefined, etcdRequests: undefined };
 }
 
-/** The key counts that a list's range may have, the likely one first. An uncounted namespace is taken to be average. */
+/** The key counts that a list's range may have, the likely one first. Undefined if nobody has counted them. */
 function keyCountsOf({ list, kind }: CostedPlan, known: KnownObjects): number[] | undefined {
-  const { keys, resourceKeys, namespaces } = known;
+  const { keys, resourceKeys } = known;
 
   // A watch without initial events reads no stored objects.
   if (kind === 'watch') return [0];
@@ -112,11 +110,7 @@ function keyCountsOf({ list, kind }: CostedPlan, known: KnownObjects): number[] 
   if (!list.narrowed.recursive) return [1, 0];
   if (keys !== undefined) return [keys];
   if (resourceKeys === undefined) return undefined;
-  if (list.narrowed.namespace === '' || resourceKeys === 0) return [resourceKeys];
-  if (namespaces === undefined) return undefined;
-
-  // The namespace may also be empty, or hold all objects.
-  return [Math.ceil(resourceKeys / Math.max(1, namespaces)), 0, resourceKeys];
+  return list.narrowed.namespace === '' || resourceKeys === 0 ? [resourceKeys] : undefined;
 }
 
 function matchesOf(plan: CostedPlan, known: KnownObjects, keys: number): Matches {

@@ -55,6 +55,8 @@ export interface AuditItem {
   readonly findings: readonly number[];
   /** The row sums up the Kubernetes programs that have no finding. */
   readonly isRoutine: boolean;
+  /** The row, or one below it, leads a column or has a remark. So it comes before "Show more". */
+  readonly notable?: 'leader' | 'remark' | undefined;
 }
 
 export interface AuditPageReport extends AuditReport {

@@ -167,7 +167,7 @@ const OUTAGE_CHECK: Gap = {
   request: /^\/version/,
   harmless: 'after a timeout, it only updates the status bar',
 };
-const UNSAMPLED: Gap = { request: /limit=/, says: /a selector could not be sampled/ };
+const UNSAMPLED: Gap = { request: /limit=/, says: /a list could not be measured/ };
 
 /** For a page whose reads have had all faults in the terminal. */
 const FEW_FAULTS = ['503', 'silence'];
@@ -425,8 +425,8 @@ it('an anonymous audit does not name the context whose metrics failed', async ()
 });
 
 it.each([
-  [false, /^a selector could not be sampled: .*503/m],
-  [true, /^a selector could not be sampled$/m],
+  [false, /^a list could not be measured: .*503/m],
+  [true, /^a list could not be measured$/m],
 ])("the editor's audit names a failed sample (anonymous: %s)", async (anonymize, warning) => {
   const requests = new Requests({ fault: '503', at: 5, isLasting: true });
   const { answer } = await editor('audit', auditPage(SELECTOR_LOG, anonymize)).run(requests);

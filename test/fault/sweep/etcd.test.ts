@@ -73,7 +73,7 @@ const USAGE: Gap[] = [
 ];
 const REPORT = { shows: /pods/, gaps: USAGE, allClear: /Nothing stands out\./ };
 const HISTORY_LOST = /since revision LATEST|history is unknown|compacted/;
-const NO_SAMPLE: Gap = { request: /pods/, says: /a selector could not be sampled/ };
+const NO_SAMPLE: Gap = { request: /pods/, says: /a list could not be measured/ };
 const NO_HINT: Gap = { request: /./, says: /could not check whether/ };
 
 /** Its output does not name the oldest revision, so the answer of a compacted etcd is right too. */

@@ -114,7 +114,7 @@ describe('counts that the run contradicts', () => {
     [WEB, { pods: 0 }],
     [WEB, { pods: 59 }],
     [`${WEB} -n shop`, { pods: 0 }],
-    [`${WEB} -n shop`, { pods: 70, namespaces: 10 }],
+    [`${WEB} -n shop`, { pods: 59 }],
   ])('are dropped for %s: %j', (query, counts) => {
     const { answer, basis } = afterRun(query, run, undefined, { counts });
     expect(answer).toBe(afterRun(query, run).answer);

@@ -123,7 +123,8 @@ describe('counting by listing', () => {
 });
 
 describe('audit', () => {
-  const SKIPPED = 'a selector was not sampled, since that would list Secrets';
+  const SKIPPED =
+    'lists of Secrets were not measured, since that would list them: use --snapshot or --endpoints';
   const logOf = (resource: string): string =>
     tempFile(readFileSync(SELECTOR_LOG, 'utf8').replaceAll('pods', resource));
 

@@ -26,6 +26,7 @@ const figures = (load: number, requests: number, throttled = 0): AuditFigures =>
   etcdKeys: null,
   etcdBytes: null,
   sentBytes: null,
+  scanned: null,
 });
 
 /** It sends one request a minute, from minute `first` on. */

@@ -134,7 +134,7 @@ function savingsText({ repeats, load, price, mayReadSlowly }: RankedRow, kept: n
     `${workText(load * share)} of the API server's work`,
     keys > 0 && !isWorstCase && `${counted(keys * share, 'key')} from etcd`,
     // A client that asks for protobuf or gzip gets less.
-    sentBytes > 0 && `at most ${roughBytes(sentBytes * share)} sent`,
+    sentBytes > 0 && `${roughBytes(sentBytes * share)} sent as JSON`,
   ];
   return `Saves ${mayReadSlowly ? 'up to' : 'about'} ${parts.filter((part) => part !== false).join(', ')}.`;
 }

@@ -9,7 +9,10 @@ import { countOf, meanMs } from '#diagnosis/questions/rows';
 import type { TallyRow } from '../count/row';
 import type { LoggedTraffic } from './loggedTraffic';
 
-/** The share of each row's estimate that was sent, if the scrape counted less than the estimates add up to. */
+/**
+ * The share of a row's estimate that can have been sent, if the scrape counted less for all clients
+ * together. It does not show whose answers were smaller, so each row is only capped at that total.
+ */
 export function sentShares(
   traffic: readonly LoggedTraffic[],
   servers: readonly ServerScrape[],
@@ -33,14 +36,13 @@ export function sentShares(
     const requests = tally.sum('apiRequests') ?? tally.sum('otherRequests') ?? 0;
     const parts = same.map(({ rows, price, priced }) => {
       const count = countOf(rows.filter(isCounted));
-      return { count, bytes: (count * (price.sentBytes ?? 0)) / priced.processed };
+      return { row: priced.row, count, bytes: (count * (price.sentBytes ?? 0)) / priced.processed };
     });
-    const estimated = sum(parts.map((part) => part.bytes));
 
     // A scrape with fewer requests than the log is that of another server.
-    if (bytes >= estimated || requests < sum(parts.map(({ count }) => count))) continue;
+    if (requests < sum(parts.map(({ count }) => count))) continue;
 
-    for (const { priced } of same) shares.set(priced.row, bytes / estimated);
+    for (const part of parts) if (part.bytes > bytes) shares.set(part.row, bytes / part.bytes);
   }
 
   return shares;

@@ -11,7 +11,7 @@ const HEALTH = 'status text';
 const CARD = 'severity title when basis figures nextStep';
 const SIZES = 'objects bytes marginBytes averageBytes largestBytes historyBytes';
 const COUNTS =
-  'requests writes throttled refused unfinished load seconds etcdReads etcdKeys etcdBytes sentBytes';
+  'requests writes throttled refused unfinished load seconds etcdReads etcdKeys etcdBytes sentBytes scanned';
 const POSITION = 'line column';
 const INFORMER = 'form bytesPerObject bytes';
 
@@ -62,7 +62,7 @@ export const FIELDS = {
 
   audit: {
     '': `status health headline blindSpots findings episodes moreEpisodes standouts requests reads from to
-      total skipped callers`,
+      total skipped callers notableLists`,
     health: HEALTH,
     findings: `${CARD} kind reason program caller object summary evidence contrast since until isFromStart
       isOngoing episodes changes advice uri auditIDs workload flowSchema priorityLevel`,
@@ -79,7 +79,10 @@ export const FIELDS = {
     skipped: 'file reason count',
     callers: `${COUNTS} name program agents users addresses userCount addressCount hasExactCounts from to
       request rows moreRows`,
-    'callers.rows': `${COUNTS} request verb resource uri hasQuery servedBy isWorstCase mostWritten advice`,
+    'callers.rows': `${COUNTS} request verb resource uri hasQuery servedBy isWorstCase mostWritten advice
+      mayReadEtcd remark`,
+    notableLists:
+      'caller request requests scanned sentBytes etcdKeys isWorstCase mayReadEtcd remark',
     'callers.rows.mostWritten': 'object writes',
   },
 

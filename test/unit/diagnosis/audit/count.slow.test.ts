@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
 import { exactly } from '#common/text/estimatedFigure';
 import { failedWebhook } from '#diagnosis/audit/log/forms/answer';
 import { callerName, identifyCaller } from '#diagnosis/audit/count/identifyCaller';
@@ -145,6 +146,13 @@ describe('figures', () => {
     ms: 4,
   };
   const keys = { events: 5000 };
+  const sampleOf = (count: number, matches: Matches) => (): Promise<StoredKeys> =>
+    Promise.resolve({
+      keys: count,
+      matches,
+      matchSizes: { keys: count, jsonBytes: exactly(1500) },
+      source: { kind: 'index', objects: count, places: 1 },
+    });
 
   it('mark a worst case that the durations rule out, and do not rank by it', async () => {
     const { programs } = (await auditHabits([tail, { ...lists, to: 1 }], { keys })).report;
@@ -156,7 +164,7 @@ describe('figures', () => {
 
   it('use a sample of the selector', async () => {
     const matches = { kind: 'share', share: exactly(1), clustered: false } as const;
-    const sample = () => Promise.resolve({ matches });
+    const sample = sampleOf(5000, matches);
     expect((await auditHabits([tail], { keys, sample })).report.total.etcdKeys).toBe(200);
   });
 
@@ -177,7 +185,7 @@ describe('figures', () => {
   it('use a sample for what a heavy list from the watch cache sends', async () => {
     const cached = { ...lists, request: 'list /api/v1/pods?labelSelector=a', ms: 400 };
     const matches = { kind: 'share', share: exactly(1), clustered: false } as const;
-    const sample = () => Promise.resolve({ matches });
+    const sample = sampleOf(100, matches);
     const { total } = (await auditHabits([cached], { keys: { pods: 100 }, sample })).report;
     expect(total.sentBytes).toBeGreaterThan(1_000_000);
   });
@@ -185,8 +193,7 @@ describe('figures', () => {
   it('leave open what a list sends if its sample has no match', async () => {
     const cached = { ...lists, request: 'list /api/v1/pods?labelSelector=a', ms: 400 };
     const share = { likely: 0, low: 0, high: 0.01 };
-    const sample = () =>
-      Promise.resolve({ matches: { kind: 'share', share, clustered: false } as const });
+    const sample = sampleOf(9000, { kind: 'share', share, clustered: false });
     const { total } = (await auditHabits([cached], { keys: { pods: 9000 }, sample })).report;
     expect(total.sentBytes).toBeNull();
   });

@@ -33,7 +33,7 @@ describe('the bytes that 100 lists of 1.5 MB of JSON sent', () => {
   it('are no more than a scrape counted, in the saving, the total and the groups', async () => {
     const audit = await auditWith(100, 20e6);
     const { findings, total } = audit.report;
-    expect(findings[0]?.advice?.saves).toMatch(/at most 20 MB sent/);
+    expect(findings[0]?.advice?.saves).toMatch(/20 MB sent as JSON/);
     expect(total.sentBytes).toBeCloseTo(20e6, -1);
     expect(audit.groups()[0]?.price.sentBytes).toBe(total.sentBytes);
   });

@@ -37,7 +37,7 @@ function sampled({ keys, matching }: Layout, random: Random): StoredKeys {
     const drawn = new Set<number>();
     while (drawn.size < 10) drawn.add(from + 1 + random(size));
     const matched = [...drawn].filter((key) => matching.has(key)).length;
-    return { objects: 10, matched, bytes: 10_000, addedBytes: 0 };
+    return { objects: 10, matched, bytes: 10_000, addedBytes: 0, matchedBytes: 0 };
   });
   const cost = { requests: 0, keys: 0, bytes: 0 };
   return measuredKeys({ keys, places, isFair: true, unreadable: 0, cost });

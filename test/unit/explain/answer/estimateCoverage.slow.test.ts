@@ -40,7 +40,7 @@ function sampleOf(places: readonly number[], random: () => number) {
   const taken = Array.from({ length: PLACES }, (_, i) => {
     const drawn = Array.from({ length: EACH }, () => Math.ceil(((i + random()) * KEYS) / PLACES));
     const matched = drawn.filter((key) => matching.has(key)).length;
-    return { objects: EACH, matched, bytes: EACH * 1000, addedBytes: 0 };
+    return { objects: EACH, matched, bytes: EACH * 1000, addedBytes: 0, matchedBytes: 0 };
   });
   const cost = { requests: PLACES, keys: PLACES * EACH, bytes: PLACES * EACH * 1000 };
   return measuredKeys({ keys: KEYS, places: taken, isFair: true, unreadable: 0, cost });

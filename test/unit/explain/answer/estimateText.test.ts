@@ -70,7 +70,7 @@ describe('an estimate from a sample', () => {
     objects: 60,
     matched,
     bytes: 60 * 2000,
-    addedBytes: 0,
+    addedBytes: 0, matchedBytes: 0,
   }));
   const cost = { requests: 30, keys: 560, bytes: 1_100_000 };
   const text = textOf(
@@ -141,7 +141,7 @@ describe('an estimate from an index of all keys', () => {
 it('uses the singular for a count of one', () => {
   const one = measuredKeys({
     keys: 1,
-    places: [{ objects: 1, matched: 1, bytes: 100, addedBytes: 0 }],
+    places: [{ objects: 1, matched: 1, bytes: 100, addedBytes: 0, matchedBytes: 0 }],
     isFair: true,
     at: [1],
     unreadable: 0,

@@ -193,8 +193,8 @@ describe("the resource's mean size", () => {
     ['configmaps', '-l a', 'context', false],
     ['carts.example.com', '-l a', 'context', false],
     ['secrets', '', 'context', true],
-    ['pods', '-l a', 'context', true],
-    ['configmaps', '-l a', 'etcd', true],
+    ['pods', '-l a', 'context', false],
+    ['configmaps', '-l a', 'etcd', false],
   ] as const)('sizes %s %s on %s: %s', (resource, selector, kind, isSized) => {
     const [query, facts] = [`kubectl get ${resource} -A ${selector}`, withMean(resource, kind)];
     const { answer, cost } = summaryOf(query, counted, facts);

@@ -33,7 +33,7 @@ describe('cheaper ways', () => {
   });
 
   it('say what each saves, and that resourceVersion=0 ends paging', () => {
-    const known = { ...PODS, nodes: 20, namespaces: 10 };
+    const known = { ...PODS, nodes: 20 };
     const ways = cheaperWays(asked('pods?limit=500', WALK), server('1.31'), known);
     expect(ways.map(({ saves }) => saves)).toEqual([
       '1,500 keys from etcd',
@@ -43,7 +43,7 @@ describe('cheaper ways', () => {
       'about 2.2 MB sent',
     ]);
     expect(ways[0]?.changes).toContain('paging ends');
-    expect(ways.slice(1, 3).map(({ cost }) => cost.scanned?.likely)).toEqual([100, 200]);
+    expect(ways.slice(1, 3).map(({ cost }) => cost.scanned?.likely)).toEqual([100, undefined]);
   });
 
   it.each([
