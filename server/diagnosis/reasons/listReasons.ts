@@ -46,7 +46,7 @@ export const LIST_REASONS: readonly Reason[] = [
     quote: /RequestWatchProgress is disabled/,
     title: () => "the API server cannot use etcd's progress requests",
     meaning:
-      'It needs them to stream a list as a watch, and to serve consistent lists from its watch cache. Without them, those lists read etcd.',
+      'It needs progress requests to stream a list as a watch, and to serve consistent lists from its watch cache. Without them, those lists read etcd.',
     advice:
       'Check that the API server reaches each member of etcd, and that all run 3.4.31, 3.5.13 or later.',
   },

@@ -1,4 +1,4 @@
-/** Advises a watch for a list that etcd serves on every call. */
+/** Advises against repeating a list: a watch if etcd serves every call, or one read before a loop. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { readsEarlierState } from '#common/text/laterPages';
 import type { CheaperWay, CostWithLane } from '#explain/cost/model';
@@ -25,6 +25,25 @@ export function withWatch(
   };
   const at = ways.findIndex(({ format }) => format !== 'json');
   return ways.toSpliced(at < 0 ? ways.length : at, 0, watch);
+}
+
+/** Puts "read it once" before the other `ways`, if a script's loop sends the same list in each pass. */
+export function withReadOnce(
+  ways: readonly CheaperWay[],
+  plan: CostedPlan,
+  cost: CostWithLane,
+): readonly CheaperWay[] {
+  if (!plan.asked.isSameInLoop || !mayBeRepeated(plan)) return ways;
+
+  const once: CheaperWay = {
+    name: 'beforeLoop',
+    title: 'Once, before the loop',
+    saves: 'sending the same list in each pass',
+    changes: 'Keep its output in a variable. That misses whatever changes during the loop.',
+    format: 'json',
+    cost,
+  };
+  return [once, ...ways];
 }
 
 /** Whether a client lists the current objects of a range, and has no watch that we know of. */

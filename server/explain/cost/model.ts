@@ -99,6 +99,7 @@ export interface CheaperWay {
     | 'resourceVersion0'
     | 'watchFromVersion'
     | 'watch'
+    | 'beforeLoop'
     | 'indexedField'
     | 'oneNamespace'
     | 'labelSelector'

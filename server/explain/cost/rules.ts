@@ -103,7 +103,10 @@ function clientRule(plan: CostedPlan): string {
   if (kind === 'watchWithObjects') return `${gets}, then changes`;
   if (kind === 'deleteCollection') return 'gets the deleted objects';
   if (laterWay !== undefined) return `${gets}, in pages of ${thousands(limit)}`;
-  return limit === 0 && list.asked.limit > 0n ? `${gets}; the limit is ignored` : gets;
+
+  return limit === 0 && list.asked.limit > 0n
+    ? `${gets}; to apply the limit, leave out resourceVersion=0`
+    : gets;
 }
 
 function sentObjects(plan: CostedPlan): string {

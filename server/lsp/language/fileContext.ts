@@ -12,10 +12,17 @@ export function fileContextOf(request: QueryRequest, query: Query, text: string)
 }
 
 function clientOf(request: QueryRequest, isKubectl: boolean): QueryClient | undefined {
-  const { paging, isSorted, followedBy } = request;
+  const { paging, isSorted, printsPart, followedBy } = request;
   const toEnd = paging === 'toEnd';
   if (!isKubectl && !toEnd) return undefined;
-  return { isKubectl, toEnd, ...(isSorted && { isSorted }), ...(followedBy && { followedBy }) };
+
+  return {
+    isKubectl,
+    toEnd,
+    ...(isSorted && { isSorted }),
+    ...(printsPart && { printsPart }),
+    ...(followedBy && { followedBy }),
+  };
 }
 
 export function withFileContext(

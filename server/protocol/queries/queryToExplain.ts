@@ -12,6 +12,8 @@ export const QueryClient = record({
   toEnd: flag,
   /** kubectl has `--sort-by`. */
   isSorted: v.exactOptional(v.literal(true)),
+  /** kubectl prints only names or fields, as with `-o name`. */
+  printsPart: v.exactOptional(v.literal(true)),
   /** What kubectl does after the list. */
   followedBy: v.exactOptional(oneOf(['watch', 'deletes'])),
 });

@@ -305,6 +305,35 @@ describe('explain SCRIPT', () => {
     });
   });
 
+  const waysOf = async (line: string): Promise<string[]> => {
+    const [first] = answersOf(
+      await explain([line], '--keys=400', '--object-size=90KiB', '-o', 'json'),
+    );
+    return first?.cheaper?.map(({ name }) => name) ?? [];
+  };
+
+  it.each([
+    ['for id in $(cat ids); do kubectl get pods -n dock | grep "$id"; done', true],
+    ['while read -r id; do kubectl get pods -n dock | grep "$id"; done', true],
+    ['for id in $(cat ids); do kubectl get pods -n dock -l "id=$id"; done', false],
+    ['for id in $(cat ids); do kubectl get pods -n dock --context "$id"; done', false],
+    ['for try in 1 2 3; do kubectl get pods -n dock; sleep 5; done', false],
+    ['until kubectl get pods -n dock | grep Running; do :; done', false],
+  ])('knows whether to advise one read before %j', async (line, isAdvised) => {
+    expect((await waysOf(line)).includes('beforeLoop')).toBe(isAdvised);
+  });
+
+  it.each([
+    ['-o name', true],
+    [`-o "jsonpath={.items[*].$1}"`, true],
+    ['-o name --sort-by=.type', false],
+    ['-o yaml', false],
+    ['', false],
+  ])("knows whether kubectl's table is cheaper than %j", async (flags, isAdvised) => {
+    const ways = await waysOf(`kubectl get secrets -n dock ${flags}`);
+    expect(ways.includes('metadataOnly')).toBe(isAdvised);
+  });
+
   it('gives a single list the answer that it gets alone', async () => {
     const alone = await runCommand(['explain', 'kubectl get pods -A -l app=web']);
     const { stdout } = await explain(['set -eu', 'n=$(kubectl get pods -A -l app=web | wc -l)']);
@@ -347,4 +376,22 @@ describe('explain SCRIPT', () => {
     const { stdout } = await explain(['kubectl get ns --token=hush0123456789', 'kubectl get pv']);
     expect(stdout).not.toContain('hush');
   });
+});
+
+it('says that a watch from a resourceVersion may get 410, and one from now does not', async () => {
+  const answer = async (options: string): Promise<string> =>
+    (await runCommand(['explain', '-o', 'json', `/api/v1/pods?watch=1&${options}`])).stdout;
+  expect(await answer('resourceVersion=1196')).toMatch(
+    /or 410 Gone .* last write, so watch from a list's/,
+  );
+  expect(await answer('sendInitialEvents=false&resourceVersionMatch=NotOlderThan')).toContain(
+    'only later changes',
+  );
+});
+
+it('does not call -o name an ignored flag, since it changes the advice', async () => {
+  const warning = async (format: string): Promise<string> =>
+    (await runCommand(['explain', `kubectl get secrets -A -o ${format}`])).stderr;
+  expect(await warning('name')).toBe('');
+  expect(await warning('wide')).toContain('--output has no effect');
 });

@@ -59,7 +59,7 @@ const STATES = {
       '0 keys by default → Your API server 1.34 would scan 20,000 in cache → 200 Pods',
       `${OURS} → ${GOT}`,
     ],
-    note: 'With resourceVersion=0, its watch cache ignores the limit.',
+    note: 'With resourceVersion=0, its watch cache ignores the limit. To get pages, leave out resourceVersion=0.',
   },
   prefix: {
     source: 'etcd',

@@ -11,6 +11,7 @@ import { openQueries } from '#selectors/language/openDocument';
 import type { Query, QueryDocument } from '#selectors/language/query/model';
 import type { QueryFileOptions } from '#selectors/language/query/options';
 import { requestHeading } from '#selectors/language/query/requestHeading';
+import { STAND_IN } from '#selectors/language/script/getQueries';
 import { readScript, type ScriptPlace } from '#selectors/language/script/scriptGets';
 import type { ScriptKind } from '#selectors/language/script/scriptShell';
 import type { ExplainPlan } from '../../args/explain';
@@ -155,7 +156,10 @@ class RequestReader {
     if (resource !== undefined && whyNoResource(resource) !== undefined) return false;
 
     const { diagnostics } = document.analyze();
-    const explainer = explainQuery(query, diagnostics, { text, isOwn: false }, this.context);
+    const hasVariable = text.includes(STAND_IN) || text.includes('$');
+    const isSameInLoop = place.isForEach === true && place.elsewhere === undefined && !hasVariable;
+    const origin = { text, isOwn: false, isSameInLoop };
+    const explainer = explainQuery(query, diagnostics, origin, this.context);
     if (explainer === undefined) return false;
 
     this.found.push({ place, explainer });

@@ -313,6 +313,7 @@ function remarksOf(request: ParsedRequest): Partial<QueryRequest> {
     ...(deleteCollection && { deleteCollection }),
     ...(followedBy && { followedBy }),
     ...(request.isSorted && { isSorted: true }),
+    ...(request.printsPart && { printsPart: true }),
     ...(events &&
       isTrueOption(options.get('watch')) && { sendInitialEvents: isTrueOption(events) }),
   };

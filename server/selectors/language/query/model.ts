@@ -35,6 +35,8 @@ export interface RequestRemarks {
   readonly followedBy?: 'watch' | 'deletes';
   /** kubectl has `--sort-by`, so it ignores `--chunk-size`. */
   readonly isSorted?: true;
+  /** kubectl prints only names or fields, as with `-o name`, and still downloads whole objects. */
+  readonly printsPart?: true;
 }
 
 /** What etcd's log says of the answer to a range. */

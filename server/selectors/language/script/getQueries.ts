@@ -2,6 +2,7 @@
 import { scriptWord } from '#common/shell/shellWord';
 import { findResource } from '#engine/kube/resources/resources';
 import type { FlagUse, ParsedFlags } from '../shell/flags';
+import { PARTIAL_OUTPUT } from '../shell/kubectlFlags';
 import { textOf } from './scriptCommands';
 import { hasUnknown, replaceUnknown, SOME_FLAGS } from './scriptVariables';
 
@@ -50,6 +51,11 @@ export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQ
   }
 
   const rest = flags.map(flagText);
+
+  // Only the kind of output matters, and a template may have variables.
+  const output = uses.findLast(({ flag }) => flag.name === 'output')?.value?.text ?? '';
+  if (verb === 'get' && PARTIAL_OUTPUT.test(output)) rest.push('--output=name');
+
   const queries = targetsOf(resource, names).map((target) =>
     ['kubectl', 'get', ...target, ...rest]
       .map((word) => scriptWord(replaceUnknown(word, STAND_IN)))

@@ -27,6 +27,8 @@ export interface ScriptPlace {
   readonly written: string;
   /** The line of the innermost loop that repeats it. */
   readonly loop?: number | undefined;
+  /** That loop goes through a list, and does not wait for a change. */
+  readonly isForEach?: boolean;
   readonly elsewhere?: Elsewhere | undefined;
 }
 
@@ -107,6 +109,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
         .replace(/\\?\r?\n\s*/g, ' ')
         .replace(/ +/g, ' '),
       loop: loop === undefined ? undefined : lineOf(loop),
+      isForEach: loop !== undefined && isForEach(text, loop, span.end),
       elsewhere: findElsewhere(before, kubectl < 0 ? [] : flags.uses, switched),
     };
     const verb = flags.operands.find((word) => textOf(word) === verbText);
@@ -177,6 +180,18 @@ function loopOf({ loop }: ScriptCommand, before: readonly ShellWord[]): number |
     PASSES_WORDS.test(textOf(word)) || textOf(word) === 'watch';
   const start = before.findLast(repeats)?.span.start;
   return start === undefined ? loop : Math.max(start, loop ?? 0);
+}
+
+const FOR_EACH = /^(?:(?:do|then|else) +)?(?:for +\w+ +in |while +(?:IFS=\S* +)?read )/;
+const WAITS = /\b(?:sleep|break|return)\b/;
+/** A longer loop is read only up to here. */
+const MAX_LOOP_LENGTH = 10_000;
+
+/** Whether the loop at an offset goes through a list. `for i in $(seq 9)` with a `sleep` only counts its tries. */
+function isForEach(text: string, loop: number, commandEnd: number): boolean {
+  const rest = text.slice(loop, loop + MAX_LOOP_LENGTH);
+  const end = rest.indexOf('done', commandEnd - loop);
+  return end >= 0 && FOR_EACH.test(rest) && !WAITS.test(rest.slice(0, end));
 }
 
 const OTHER_MACHINE = /^KUBECONFIG=|(?<=^|\/)(?:ssh|docker|podman|multipass|vcluster)$/;

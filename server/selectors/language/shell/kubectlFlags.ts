@@ -15,6 +15,9 @@ import {
 
 const WATCH_FLAGS: readonly string[] = ['watch', 'watch-only', 'output-watch-events'];
 
+/** The values of `--output` that print a part of each object. Unlike the table, they ask for all of it. */
+export const PARTIAL_OUTPUT = /^(?:name|jsonpath|custom-columns|go-template)/;
+
 export const RUNS_FIRST_LIST = 'A query file runs only the first list of a watch.';
 const FILES = 'Files are not supported: name a resource.';
 const SUBRESOURCE = 'A subresource is not stored by itself: leave it out to read the object.';

@@ -80,7 +80,9 @@ it('gives each lane its own rows if the cache ignores the limit', () => {
     '20,000 Pods',
     '100 Pods',
   ]);
-  expect(yourServerText({ ...onEtcd, yours })).toMatch(/its watch cache ignores the limit\.$/);
+  expect(yourServerText({ ...onEtcd, yours })).toMatch(
+    /its watch cache ignores the limit\. To get pages, leave out resourceVersion=0\.$/,
+  );
 });
 
 it('says each lane in one sentence', () => {

@@ -14,7 +14,7 @@ const IN_UNKNOWN = 'pods --namespace=UNKNOWN';
 
 describe('a kubectl get of a script', () => {
   it.each([
-    ['n=$(kubectl -n dock get pods -o name 2>/dev/null | wc -l)', [IN_DOCK]],
+    ['n=$(kubectl -n dock get pods -o name 2>/dev/null | wc -l)', [`${IN_DOCK} --output=name`]],
     ['kubectl get pods 2>&1 -A -l "app=$app"', ['pods --all-namespaces --selector=app=UNKNOWN']],
     ['mapfile -t all < <(kubectl get pods -n "$(cat ns)")', [IN_UNKNOWN]],
     ['kubectl get pods,svc -n dock', [IN_DOCK, 'svc --namespace=dock']],
