@@ -101,7 +101,6 @@ export function QueryBar(view: ViewProps): VNode {
         <Connection {...view} />
         {nameInput('resource', 'pods')}
         {nameInput('namespace', 'all namespaces', 'in')}
-        {showsContains && filterField(view, TEXT_FILTER)}
         <div class="query-run">
           <SelectorInput {...view} {...LABEL_FILTER} onToggle={setSuggesting} />
           {showsFields && <SelectorInput {...view} {...FIELD_FILTER} onToggle={setSuggesting} />}
@@ -134,6 +133,7 @@ export function QueryBar(view: ViewProps): VNode {
             ⋯
           </button>
         </div>
+        {showsContains && filterField(view, TEXT_FILTER)}
       </div>
       {problems('resource', 'namespace')}
       {problems('labelSelector', 'limit')}
