@@ -6,7 +6,6 @@ import { notCountedText } from '#protocol/costs/listCost';
 import type { HistoryEntry } from '#protocol/model';
 import { listOfEntry } from '#protocol/queries/panelList';
 import { extentText, revisionText, selectionText } from '#protocol/wording/queryText';
-import { workedOutPlan } from '#protocol/costs/etcdCost';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed } from '#protocol/costs/served';
 import { yourServerText } from '#protocol/wording/planLines';
@@ -87,8 +86,7 @@ export function runTexts(
 
 /** What the run costs the user's API server. Empty if that is unknown. */
 function serverCostText({ total, etcdCost }: HistoryEntry): string {
-  const measured = measuredPlan({ total, state: 'done' });
-  const plan = workedOutPlan(etcdCost, measured) ?? measured;
+  const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done' });
   const { yours } = plan;
   return yours && yours.lane.is !== 'unknown' ? yourServerText(plan) : '';
 }

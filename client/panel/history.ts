@@ -1,4 +1,5 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
+import { withPlan } from '#protocol/costs/storedRun';
 import { headAndTail } from '#protocol/messages/keptRequests';
 import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/messages/schema';
@@ -23,7 +24,9 @@ export class History {
   /** Newest first. An earlier version may have kept another form, and a user may have edited the file. */
   entries(): readonly HistoryEntry[] {
     const kept = this.memory.get(historyKey);
-    return Array.isArray(kept) ? kept.filter((entry) => fits(HistoryEntry, entry)) : [];
+    return Array.isArray(kept)
+      ? kept.filter((entry) => fits(HistoryEntry, entry)).map(withPlan)
+      : [];
   }
 
   /** The newest run of each query. */

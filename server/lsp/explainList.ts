@@ -7,9 +7,11 @@ import { parseStoredKeys } from '#explain/answer/parseStoredKeys';
 import { withoutPages, type Estimate, type StoredKeys } from '#explain/cost/estimateModel';
 import { storedText } from '#explain/answer/estimateText';
 import { explain } from '#explain/answer/explain';
+import type { SampledList } from '#explain/answer/measure';
 import { measureSource } from '#explain/answer/measureSource';
 import { likelyPath, type Explanation } from '#explain/ways/model';
 import { whyNoResource, whyNotServed } from '#explain/answer/notAList';
+import { shownByRun, withShown } from '#explain/ways/shownServer';
 import { asSentence } from '#common/text/sentences';
 import { requestedResourceOf, type ServedResource } from '#explain/ways/parseRequest';
 import {
@@ -36,15 +38,19 @@ export function registerExplainList(router: Router, services: Services): void {
   const { holder, settings } = services;
   router.handle('etcdList/explainList', async (params, call) => {
     await holder.describing;
-    const stored = params.measure
+    const sampled = params.measure
       ? await onConnection(holder.required(), call.signal, (signal, connection) =>
           measureStoredKeys(parseRequest(params, connection), connection, services, signal),
         )
-      : parseGivenKeys(params);
+      : undefined;
+    const stored = params.measure ? sampled?.stored : parseGivenKeys(params);
 
     // Measuring looks up the resource and the API server.
     const asked = parseRequest(params, call.connection);
-    const known = connectionFacts(holder, settings.current, params.inLog);
+    const { isWalk = false, served } = params.run ?? {};
+    const ofRun = served?.workedOut && shownByRun({ ...asked, toEnd: isWalk }, served.workedOut);
+    const facts = connectionFacts(holder, settings.current, params.inLog);
+    const known = withShown(facts, ofRun ?? sampled?.shown);
     const explanation = explain(asked, known);
     const estimate = stored && estimateOf(asked, explanation, stored);
     const { versionFrom } = known;
@@ -96,7 +102,7 @@ async function measureStoredKeys(
   connection: OpenConnection,
   { holder, settings }: Services,
   signal: AbortSignal,
-): Promise<StoredKeys | undefined> {
+): Promise<SampledList | undefined> {
   const { source } = connection;
 
   // The cluster may have been upgraded since we connected, and that brief read may have failed.
@@ -109,7 +115,7 @@ async function measureStoredKeys(
   const list = await (connection.turns?.sample(measure, signal) ?? measure());
   const why = list && whyNotServed(list.asked);
   if (why !== undefined) throw badRequest(why);
-  return list?.stored;
+  return list;
 }
 
 function parseGivenKeys({ given: texts }: ExplainParams): StoredKeys | undefined {

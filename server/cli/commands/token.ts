@@ -1,5 +1,6 @@
 /** `token decode`, `token check` and `token encode`: work on text; only `check` may read a source. */
 import { compareBytes, equalBytes, utf8 } from '#common/cluster/bytes';
+import { tokenOrigin } from '#common/text/tokenPosition';
 import { cellText } from '#common/text/escape';
 import { lowerFirst } from '#common/text/sentences';
 import { keyText } from '#engine/kube/print/keyText';
@@ -149,12 +150,14 @@ const NOT_UTF8 = 'the start key contains U+FFFD: the original key was probably n
 function tokenDocument(token: string, prefix: string | undefined): TokenDocument {
   const { resourceVersion, start } = decodeOrFail(token, prefix ?? '/');
   const key = tokenStartKey(token, utf8(prefix ?? '/'), { isOutsideRoot: true });
+  const from = tokenOrigin(start);
   const json = Buffer.from(decodeRawUrlBase64(token)).toString('utf8');
   return {
     json: cellText(json),
     revision: revisionText(resourceVersion),
     start: cellText(start),
     'start key': prefix === undefined ? RELATIVE : keyText(key),
+    ...(from && { from }),
     ...(start.includes('\ufffd') && { note: NOT_UTF8 }),
   };
 }

@@ -14,6 +14,7 @@ export interface TokenDocument {
   readonly revision: string;
   readonly start: string;
   readonly 'start key': string;
+  readonly from?: string;
   readonly note?: string;
 }
 

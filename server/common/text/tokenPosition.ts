@@ -7,3 +7,7 @@ export function tokenPosition(start: string): { where: 'after' | 'at'; key: stri
   const key = start.slice(start.startsWith('/') ? 1 : 0, isAfter ? -END_OF_KEY.length : undefined);
   return { where: isAfter ? 'after' : 'at', key };
 }
+
+/** Says where a token came from, if its start key shows that. One without a slash may be from anywhere. */
+export const tokenOrigin = (start: string): string | undefined =>
+  start.startsWith('/') ? 'a watch cache (the leading slash shows it)' : undefined;

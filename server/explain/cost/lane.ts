@@ -156,7 +156,7 @@ const cachedParts = ({ way, laterWay = way }: CostedPlan): number =>
 
 function servedByPlan(plan: CostedPlan): ServedBy {
   const parts = cachedParts(plan);
-  if (parts === 1) return 'both';
+  if (parts === 1 || plan.laterWays !== undefined) return 'both';
   return parts === 0 ? 'etcd' : 'cache';
 }
 

@@ -34,6 +34,8 @@ export interface CostedPlan {
   readonly way: ServingWay;
   /** Who serves the later pages. Undefined unless continue tokens are followed. */
   readonly laterWay: ServingWay | undefined;
+  /** Who served each later page of a run, if not all the same. The last entry holds for the rest. */
+  readonly laterWays?: readonly ServingWay[];
   readonly hasCache: boolean;
   /** The API server first asks etcd for its current revision. */
   readonly asksRevision: boolean;
@@ -158,6 +160,7 @@ function planList(base: Base, firstPage: Trail): Plans {
     ...base,
     way,
     laterWay: laterPages && likelyWay(laterPages),
+    ...(laterPages && mixedWays(facts, likelyWay(laterPages))),
     asksRevision: asksRevision === true,
     limit,
     index,
@@ -165,6 +168,13 @@ function planList(base: Base, firstPage: Trail): Plans {
     stopsScan: limit > 0 && capabilitiesOf(facts.version).stopsScans,
   };
   return withSnapshotDoubt(likely, firstPage, laterPages);
+}
+
+/** The way of each later page, if the tokens show that the cache served some and etcd others. */
+function mixedWays({ shown }: ServerFacts, fromEtcd: ServingWay): Pick<CostedPlan, 'laterWays'> {
+  const { laterPages = [] } = shown ?? {};
+  if (new Set(laterPages).size < 2) return {};
+  return { laterWays: laterPages.map((server) => (server === 'cache' ? 'watchCache' : fromEtcd)) };
 }
 
 /** Adds a second plan if a snapshot in the cache decides who serves the first or the later pages. */

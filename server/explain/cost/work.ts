@@ -135,7 +135,8 @@ function walk(
   while (from !== undefined && sum.lists < range.pagesRead) {
     if (sum.lists >= MAX_PAGES) return { ...sum, isPartial: true };
 
-    const page = readPage(plan, way, range, from);
+    const pageWay = plan.laterWays?.[sum.lists - 1] ?? plan.laterWays?.at(-1) ?? way;
+    const page = readPage(plan, pageWay, range, from);
     sum = {
       lists: sum.lists + 1,
       etcdRequests: sum.etcdRequests + page.etcdRequests,

@@ -1,9 +1,10 @@
 /** The servers that a cluster may have, if no input shows its version. */
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import { defaultGates } from '#engine/store/cache/versions/gates';
 import { isAtLeast, type KubernetesVersion } from '#engine/store/cache/versions/version';
 import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '#protocol/kubernetes';
 import type { VersionRange } from '#protocol/costs/costPlan';
-import type { ServerFacts } from './serverFacts';
+import { shownCache, type ServerFacts } from './serverFacts';
 
 export interface VersionCase {
   readonly versions: VersionRange;
@@ -16,7 +17,7 @@ export const isVersionKnown = ({ origins }: ServerFacts): boolean =>
   origins.version.kind !== 'assumed';
 
 /**
- * Groups the versions that a Node does not rule out into ranges, the oldest first. Neighbours share a
+ * Groups the versions that no Node or token rules out into ranges, the oldest first. Neighbours share a
  * range if `answerOf` is equal for them.
  */
 export function versionCases(
@@ -25,7 +26,10 @@ export function versionCases(
 ): VersionCase[] {
   const { minVersion = KUBERNETES_VERSIONS[0] } = facts;
   const groups: { answer: string; oldest: ServerFacts; newest: ServerFacts }[] = [];
-  for (const version of KUBERNETES_VERSIONS.filter((each) => isAtLeast(each, minVersion))) {
+  const hasMarkedToken = shownCache(facts) === true;
+  const isPossible = (version: KubernetesVersion): boolean =>
+    isAtLeast(version, minVersion) && (!hasMarkedToken || capabilitiesOf(version).marksCacheTokens);
+  for (const version of KUBERNETES_VERSIONS.filter(isPossible)) {
     const server = withVersion(facts, version);
     const answer = answerOf(server);
     const last = groups.at(-1);

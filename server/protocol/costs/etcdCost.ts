@@ -1,9 +1,9 @@
 /** What is worked out after a run: its cost plan, and on a context the pages that it would take from etcd. */
 import * as v from 'valibot';
 import { flag, listOf, record, type TypeOf } from '../messages/schema';
-import { CostPlan, isKnown, toFigure } from './costPlan';
-import { olderCostMembers, olderServer } from './olderCost';
-import { WorkedOut, type EtcdPages } from './served';
+import { CostPlan } from './costPlan';
+import { olderCostMembers } from './olderCost';
+import { WorkedOut, type EtcdPages, type PageServers } from './served';
 import { ownRequestsText } from '../wording/workedOutText';
 
 export const EtcdCost = record({
@@ -35,19 +35,11 @@ export function joinEtcdPages(lists?: readonly WorkedOut[]): EtcdPages | undefin
   };
 }
 
-/** A run's plan. For a run that an earlier release stored, it adds that one's figures to what the run `measured`. */
-export function workedOutPlan(
-  cost: EtcdCost | undefined,
-  measured: CostPlan,
-): CostPlan | undefined {
-  if (cost === undefined || cost.plan) return cost?.plan;
-
-  // The server's counters beat any figure that was worked out.
-  if (isKnown(measured.yours?.lane)) return undefined;
-
-  const rows = toFigure(measured.got.rows ?? 0).likely;
-  const yours = olderServer(cost, joinEtcdPages(cost.lists), rows);
-  return yours && { ...measured, yours };
+/** Joins who served the pages of several lists. Only the last list can have several pages. */
+export function joinPageServers(lists: readonly WorkedOut[]): PageServers {
+  const servedBy = lists.flatMap((list) => list.servedBy ?? [null]);
+  const isProbed = lists.some((list) => list.isProbed);
+  return { servedBy, ...(isProbed && { isProbed }) };
 }
 
 /** `2 one-row requests of our own (2.1 kB)`; empty if none. */

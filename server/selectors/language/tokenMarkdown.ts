@@ -1,6 +1,6 @@
 /** Continue tokens and other untrusted text as Markdown. */
 import { cellText, truncate } from '#common/text/escape';
-import { tokenPosition } from '#common/text/tokenPosition';
+import { tokenOrigin, tokenPosition } from '#common/text/tokenPosition';
 import type { CutToken } from './cutTokens';
 import type { TokenExplanation } from './explainContinueToken';
 
@@ -40,7 +40,9 @@ export function tokenMarkdown(
   const position = `${where} ${objectText(key, context)}`;
   const remarks = resourceVersion.startsWith('-') ? [LATEST, ...context.remarks] : context.remarks;
   const sentence = `Continues ${position} at ${revisionText(resourceVersion)}.`;
-  return [sentence, ...remarks.map(escapeMarkdown)].join(' ');
+  const origin = tokenOrigin(start);
+  const sentences = origin ? [sentence, `It is from ${origin}.`] : [sentence];
+  return [...sentences, ...remarks.map(escapeMarkdown)].join(' ');
 }
 
 const LATEST = 'Such a token comes with 410 Gone: later pages may not match the earlier ones.';

@@ -165,14 +165,16 @@ function page(all: readonly KubeJson[], query: URLSearchParams, isEverywhere: bo
   const { start = '' } = JSON.parse(token || '{}') as { start?: string };
   const [label, value] = query.get('labelSelector')?.split('=') ?? [];
   const wanted = query.get('fieldSelector')?.replace('metadata.name=', '');
-  const following = all.filter((each) => keyOf(each) >= start);
+  const following = all.filter((each) => keyOf(each) >= start.replace(/^\//, ''));
   const items = following
     .filter(({ metadata }) => (wanted ?? metadata.name) === metadata.name)
     .filter(({ metadata }) => !label || Reflect.get(metadata['labels'] ?? {}, label) === value)
     .slice(0, Number(query.get('limit') ?? Infinity));
   const last = items.length === Number(query.get('limit')) ? items.at(-1) : undefined;
   const left = last ? following.length - following.indexOf(last) - 1 : 0;
-  const more = last && left > 0 && { continue: tokenAt(`${keyOf(last)}\0`) };
+
+  // As in a token of the watch cache, a slash comes first.
+  const more = last && left > 0 && { continue: tokenAt(`/${keyOf(last)}\0`) };
   const count = more && !label && { remainingItemCount: left };
   return { metadata: { resourceVersion: String(REVISION), ...more, ...count }, items };
 }

@@ -414,7 +414,7 @@ const COMMANDS: Budget[] = [
   },
   {
     ...inTerminal('get pods -n shop -l app=wbe'),
-    most: { requests: 4 },
+    most: { requests: 5 },
     shows: /Did you mean/i,
   },
   {
@@ -439,7 +439,7 @@ const COMMANDS: Budget[] = [
   },
   {
     ...inTerminal('run pods.etcdlist'),
-    most: { requests: 3 },
+    most: { requests: 4 },
     shows: /web-2/,
   },
   {

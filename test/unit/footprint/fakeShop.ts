@@ -108,18 +108,25 @@ export class FakeShop {
       return found ? json(found) : NOT_FOUND;
     }
     const prefix = resource.namespaced && within === undefined ? 'shop/' : '';
-    const { examined, ...list } = listPage(all, searchParams, prefix);
+    const { examined, ...list } = listPage(all, searchParams, prefix, plural !== 'events');
     const type = { kind: `${resource.kind}List`, apiVersion: group ? `${group}/v1` : 'v1' };
     return { ...json({ ...type, ...list }), keys: plural === 'events' ? examined : 0 };
   }
 }
 
-function listPage(all: readonly KubeJson[], query: URLSearchParams, prefix: string) {
+function listPage(
+  all: readonly KubeJson[],
+  query: URLSearchParams,
+  prefix: string,
+  isCached: boolean,
+) {
   const token = Buffer.from(query.get('continue') ?? '', 'base64url').toString();
   const { start = '' } = JSON.parse(token || '{}') as { start?: string };
   const [labels, fields] = [query.get('labelSelector'), query.get('fieldSelector')];
   const limit = Number(query.get('limit') ?? Infinity);
-  const following = all.filter(({ metadata }) => prefix + metadata.name >= start);
+  const following = all.filter(
+    ({ metadata }) => prefix + metadata.name >= start.replace(/^\//, ''),
+  );
   const items = following
     .filter(({ metadata }) => matches(labels, metadata['labels']))
     .filter(({ metadata, type }) => matches(fields, { type, 'metadata.name': metadata.name }))
@@ -127,7 +134,8 @@ function listPage(all: readonly KubeJson[], query: URLSearchParams, prefix: stri
   const last = items[limit - 1];
   const examined = last ? following.indexOf(last) + 1 : following.length;
   const left = following.length - examined;
-  const more = last && left > 0 && { continue: tokenAt(`${prefix}${last.metadata.name}\0`) };
+  const more = last &&
+    left > 0 && { continue: tokenAt(`${isCached ? '/' : ''}${prefix}${last.metadata.name}\0`) };
   const count = more && !labels && !fields && { remainingItemCount: left };
   return { examined, items, metadata: { resourceVersion: String(REVISION), ...more, ...count } };
 }

@@ -49,6 +49,8 @@ export interface VersionAnswers {
       readonly answers: string;
     }[];
   };
+  /** The start key in the cache's token, for all namespaces and for one. Empty if it serves no pages. */
+  readonly cacheToken: { readonly all: string; readonly namespace: string };
   readonly got: {
     readonly resourceVersion: readonly string[];
     readonly runs: readonly {

@@ -18,7 +18,7 @@ import type {
   QueryToExplain,
 } from '#protocol/queries/queryToExplain';
 import { sameQuery } from '#protocol/queries/sameQuery';
-import { joinEtcdPages, type EtcdCost } from '#protocol/costs/etcdCost';
+import { joinEtcdPages, joinPageServers, type EtcdCost } from '#protocol/costs/etcdCost';
 import { isServed, type ServedTotal } from '#protocol/costs/served';
 import type { ExplainState } from './explainState';
 import { failureOfError } from '../failures';
@@ -294,7 +294,9 @@ function servedRun(
 ): NonNullable<ExplainParams['run']> {
   const { lists = [] } = cost ?? {};
   const etcd = joinEtcdPages(lists);
-  const workedOut = etcd ? { etcd, ownRequests: [] } : lists.find(({ why }) => why !== undefined);
+  const workedOut = etcd
+    ? { etcd, ...joinPageServers(lists), ownRequests: [] }
+    : lists.find(({ why }) => why !== undefined);
   const served = workedOut ? { ...total, workedOut } : total;
   return { isWalk: total.continue === '' && total.requests > 1, served };
 }

@@ -107,6 +107,9 @@ export const etcdTable: RequestTable<RunRequest> = {
   hasFailed: ({ error }) => error !== undefined,
 };
 
+const PAGE_SERVERS = { cache: 'watch cache', etcd: 'etcd' };
+const NOT_SHOWN = '–';
+
 export const apiServerTable: RequestTable<RunPage> = {
   label: 'Requests to the API server',
   columns: [
@@ -122,6 +125,13 @@ export const apiServerTable: RequestTable<RunPage> = {
       look: 'number',
       text: ({ ended, rows }) => (ended ? thousands(rows) : '…'),
       width: '64px',
+    },
+    {
+      title: 'Served by',
+      look: 'text',
+      text: ({ servedBy }) => (servedBy ? PAGE_SERVERS[servedBy] : NOT_SHOWN),
+      width: '104px',
+      usualText: NOT_SHOWN,
     },
     {
       title: 'JSON size',

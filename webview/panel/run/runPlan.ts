@@ -3,7 +3,6 @@ import { cellText } from '#common/text/escape';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { findOwnFilter } from '#common/text/listFilters';
 import { isKnown, type CostPlan, type Lane, type YourServer } from '#protocol/costs/costPlan';
-import { workedOutPlan } from '#protocol/costs/etcdCost';
 import { measuredPlan, missingLane } from '#protocol/costs/measuredPlan';
 import { isRunning, progressOf, wholeEtcdCost, type Run } from './run';
 
@@ -32,7 +31,7 @@ export function planOfRun(run: Run): CostPlan {
   const measured = measuredSoFar(run);
   if (!hasYourServer(run)) return measured;
 
-  const worked = workedOutPlan(wholeEtcdCost(run), measured);
+  const worked = wholeEtcdCost(run)?.plan;
   if (worked) return { ...worked, ...measured, ...lanesOf(worked, measured) };
 
   // While Next page runs, the earlier pages still name the server and show whether it has a second lane.

@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { headAndTail } from '#protocol/messages/keptRequests';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
+import { withPlan } from '#protocol/costs/storedRun';
 import { ownReadsIn } from '#protocol/costs/listCost';
 import { HistoryEntry } from '#protocol/model';
 import { listOf, number, record, valueIfValid, type TypeOf } from '#protocol/messages/schema';
@@ -94,7 +95,7 @@ export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefi
 }
 
 export function restoredRun({ entry, chunks }: SavedRun): Run {
-  const run = pastRun(entry);
+  const run = pastRun(withPlan(entry));
   const requests = run.requests.map((request) =>
     chunks && request.operation === 'listStream' ? { ...request, chunkSizes: chunks } : request,
   );

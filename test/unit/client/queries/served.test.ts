@@ -125,11 +125,11 @@ it('shows rows and bytes, not keys, in Recent', () => {
   );
 });
 
-it('states the condition for later pages in Recent', () => {
+it('says in Recent that the replies showed who served', () => {
   const plan = servedPlan(exactLane({ keys: 0, scanned: 240 }));
-  const assumed = { ...plan, yours: { ...plan.yours!, assumesSnapshot: true } };
-  expect(runTooltip({ ...entry, etcdCost: { ...etcdCost, plan: assumed } })).toMatch(
-    /watch cache\. Later pages come from etcd if the cache no longer has their revision\.$/,
+  const shown = { ...plan, yours: { ...plan.yours!, settings: 'replies' as const } };
+  expect(runTooltip({ ...entry, etcdCost: { ...etcdCost, plan: shown } })).toContain(
+    '(Kubernetes 1.34, by its replies) reads no keys',
   );
 });
 

@@ -9,11 +9,10 @@ import type { ServerDescription } from '#engine/store/cache/versions/serverDescr
 import { lanesOfServedRun, serverOfOwnRun, type ServedList } from '#explain/answer/planOfRun';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { CostPlan, likelyOf, servedByOf } from '#protocol/costs/costPlan';
-import type { ServedTotal, ServerCounts, WorkedOut } from '#protocol/costs/served';
+import type { PageServers, ServedTotal, ServerCounts, WorkedOut } from '#protocol/costs/served';
 import { fits } from '#protocol/messages/schema';
 import { laneLabels } from '#protocol/wording/planLabels';
 import { planTexts } from '#protocol/wording/planLines';
-import { planNote } from '#protocol/wording/planSentences';
 import { servedTotal } from '#test/costPlans';
 
 const PODS = { one: 'Pod', many: 'Pods' };
@@ -162,7 +161,7 @@ describe("the server's counters", () => {
     const total = { counts: { etcd, otherLists: 0 } };
     const noteOf = (request: Partial<ListRequest>) =>
       planTexts(onContext(V134, { request, total }))[1];
-    expect(noteOf({})).toContain('may be off, or etcd older than');
+    expect(noteOf({})).toContain('may be off or still filling, or etcd older than');
     expect(noteOf({ resource: 'events' })).toBeUndefined();
     expect(noteOf({ resourceVersion: '7', resourceVersionMatch: 'Exact' })).toBeUndefined();
   });
@@ -181,13 +180,10 @@ describe("the server's counters", () => {
 });
 
 describe('later pages on a context', () => {
-  const MINUTE = 60_000;
-  const repliedAt = 100 * MINUTE;
-
   /** All 50 matches among 1,000 keys, in 10 pages. The first page ends at the 100th key. */
-  function walk(server: ServerDescription, times = {}, request = {}): CostPlan {
+  function walk(server: ServerDescription, shown: PageServers = {}, request = {}): CostPlan {
     const etcd = { keys: 1000, evaluated: 1000, pages: [] };
-    const workedOut = { etcd, firstPageKeys: 100, ownRequests: [], ...times };
+    const workedOut = { etcd, firstPageKeys: 100, ownRequests: [], ...shown };
     const total = { requests: 10, returned: 50, continue: '' };
     return onContext(server, { request, total, workedOut });
   }
@@ -207,46 +203,17 @@ describe('later pages on a context', () => {
     },
   );
 
-  it.each([
-    ['4 minutes before the reply', 96, 'cache'],
-    ['5 minutes before the reply', 95, undefined],
-    ['after the reply', 101, undefined],
-  ])('come from the cache only by a recent row: one written %s', (_, minute, servedBy) => {
-    const plan = walk(V134, { repliedAt, writtenAt: minute * MINUTE });
-    expect(servedByOf(plan.yours?.lane)).toBe(servedBy);
+  it.each<[PageServers['servedBy'], string | undefined]>([
+    [['cache'], 'cache'],
+    [['cache', 'etcd'], 'both'],
+    [['etcd'], 'etcd'],
+    [['cache', null], undefined],
+  ])('are served as the tokens %j show', (servedBy = [], expected) => {
+    expect(servedByOf(walk(V134, { servedBy }).yours?.lane)).toBe(expected);
   });
 
-  const IF_DROPPED = 'Later pages come from etcd if the cache no longer has their revision.';
-  const RECENT = { repliedAt, writtenAt: repliedAt - MINUTE };
-
-  it.each([
-    ['a recent row', V134, RECENT],
-    ['a recent row, whose keys were not counted', V134, { ...RECENT, why: 'timeout' }],
-    ['a recent row on an unknown version', {}, RECENT],
-    ['Kubernetes 1.38', { version: 'v1.38.0' }, {}],
-  ])('state their condition if the cache is assumed for %s', (_, server, times) => {
-    const plan = walk(server, times);
-    expect(planNote(plan)?.text).toContain(IF_DROPPED);
-    expect(planTexts(plan).at(-1)).toContain(IF_DROPPED);
-  });
-
-  it('need no further condition with both figures, on 1.33, with counters, or for one page', () => {
-    const counts = { watchCache: { evaluated: 500 }, otherLists: 1 };
-    const plans = [
-      walk(V134),
-      walk({ version: 'v1.33.4' }, RECENT),
-      onContext(V134, { total: { requests: 10, counts } }),
-      onContext(V134),
-    ];
-    expect(plans.flatMap(planTexts).join(' ')).not.toContain(IF_DROPPED);
-  });
-
-  it("are not proved by a row without the reply's time, or on an old etcd", () => {
-    const writtenAt = repliedAt - MINUTE;
-    expect(walk(V134, { writtenAt }).yours?.lane.is).toBe('eitherOr');
-    expect(walk({ ...V134, ...OLD_ETCD }, { writtenAt, repliedAt }).yours?.lane).toMatchObject({
-      on: 'keptRevision',
-    });
+  it('depend on the revision on an old etcd, if no token shows more', () => {
+    expect(walk({ ...V134, ...OLD_ETCD }).yours?.lane).toMatchObject({ on: 'keptRevision' });
   });
 
   it.each([

@@ -20,18 +20,19 @@ const server = useServer();
 const EMPTY_LIST = { apiVersion: 'v1', kind: 'PodList', metadata: {}, items: [] };
 const UNCOUNTED_LIST = { ...EMPTY_LIST, metadata: { continue: 'next' } };
 
-/** A page of 1,000 Events. */
+/** A page of 1,000 Events, or of as many Services with the tokens of a watch cache. */
 function eventsPage(path: string): string {
   const { searchParams } = new URL(path, 'http://server');
   const token = searchParams.get('continue');
-  const from = token ? Number.parseInt(decodeContinue(token, utf8('/')).start.slice(4)) + 1 : 0;
+  const from = token ? Number.parseInt(decodeContinue(token, utf8('/')).start.slice(-5)) + 1 : 0;
   if (searchParams.get('labelSelector') === 'broken' && from > 0) return 'no JSON';
   const to = Math.min(1000, from + Number(searchParams.get('limit')));
   const items = Array.from({ length: to - from }, (_, i) => {
     const name = String(from + i).padStart(4, '0');
     return { metadata: { namespace: 'web', name, labels: { team: 'pay' } } };
   });
-  const next = encodeContinue(utf8(`/web/${items.at(-1)?.metadata.name}\0`), utf8('/'), 7n);
+  const start = `${path.includes('/services') ? '/' : ''}web/${items.at(-1)?.metadata.name}\0`;
+  const next = encodeContinue(utf8(`/${start}`), utf8('/'), 7n);
   const more = to < 1000 && { continue: next, remainingItemCount: 1000 - to };
   return JSON.stringify({ kind: 'EventList', metadata: { resourceVersion: '7', ...more }, items });
 }

@@ -1,13 +1,13 @@
 /** A run that 1.6.0 or earlier stored keeps the figures that it showed. */
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import type { CostPlan } from '#protocol/costs/costPlan';
-import { EtcdCost, workedOutPlan } from '#protocol/costs/etcdCost';
+import { EtcdCost } from '#protocol/costs/etcdCost';
+import { withPlan } from '#protocol/costs/storedRun';
+import { servedTotal } from '#test/costPlans';
 
-const measured: CostPlan = { ran: 'yours', state: 'done', got: { rows: 5 } };
-
-const serverOf = (stored: object, plan = measured) =>
-  workedOutPlan(v.parse(EtcdCost, { lists: [], summary: '', ...stored }), plan)?.yours;
+const serverOf = (stored: object, total = servedTotal()) =>
+  withPlan({ total, etcdCost: v.parse(EtcdCost, { lists: [], summary: '', ...stored }) }).etcdCost
+    .plan?.yours;
 
 const cluster = (...works: object[]) => ({
   server: works.length === 1 ? 'Kubernetes 1.32.3 (from etcd)' : '',
@@ -125,7 +125,6 @@ it('names no version beside the figures for several versions', () => {
 });
 
 it("leaves the server's counters in place", () => {
-  const lane = { is: 'measured', work: { servedBy: 'etcd', keys: 9 } } as const;
-  const counted: CostPlan = { ...measured, yours: { server: '', settings: 'counters', lane } };
+  const counted = servedTotal({ counts: { etcd: { fetched: 9 }, otherLists: 0 } });
   expect(serverOf({ scanned: 60 }, counted)).toBeUndefined();
 });

@@ -158,14 +158,6 @@ it('states the condition for later pages, and never ranks a list of another etcd
   ]);
 });
 
-it('states the condition for later pages that the cache only probably served', () => {
-  const plan = known({ keys: 0, scanned: 9 });
-  const assumed = { ...plan, yours: { ...plan.yours!, assumesSnapshot: true } };
-  expect(leaders(row(1, 'pods', plan), row(2, 'pods', assumed)).at(-1)).toBe(
-    'etcd serves pages whose revision the cache lacks: line 2',
-  );
-});
-
 it('ranks the known keys, and names an either-or beside them only if it could lead', () => {
   const known300 = row(1, 'events', known({ keys: 300 }));
   const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));

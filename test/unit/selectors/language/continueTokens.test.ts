@@ -293,8 +293,10 @@ describe('the hover of a token', () => {
     },
   );
 
-  it('omits a leading slash of the start key', () => {
-    expect(hoverText(of(5n, '/web/a\u0000'))).toBe('Continues after web/a at revision 5.');
+  it('says what a leading slash of the start key shows, and omits it', () => {
+    expect(hoverText(of(5n, '/web/a\u0000'))).toBe(
+      'Continues after web/a at revision 5. It is from a watch cache (the leading slash shows it).',
+    );
   });
 });
 

@@ -63,7 +63,15 @@ it('adds the bytes of earlier pages', () => {
 
 it('shows only the bytes received if the size is unknown', () => {
   expect(progressText(served, 0)).toBe('6.2 MB · so far');
-  expect(cellTexts(apiServerTable, served.pages[0]!)).toEqual(['1', '100', '…', '6.2 MB', '…', '']);
+  expect(cellTexts(apiServerTable, served.pages[0]!)).toEqual([
+    '1',
+    '100',
+    '…',
+    '–',
+    '6.2 MB',
+    '…',
+    '',
+  ]);
   const waiting = { ...started(1), ended: false };
   expect(cellTexts(apiServerTable, waiting)).toEqual(['1', '100', '…', '…', '…', '']);
 });

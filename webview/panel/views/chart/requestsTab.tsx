@@ -28,9 +28,12 @@ function hintOf(run: Run | null): string {
 
   if (kept === 0) return 'Run a list to see each request that it sends.';
 
-  return run?.served
-    ? `Our requests to the API server. It does not report its requests to etcd. ${ownReadsText(run)}`.trim()
-    : '';
+  if (!run?.served) return '';
+
+  const source = run.pages.some(({ servedBy }) => servedBy)
+    ? "A page's continue token shows who served it. The last page has none."
+    : 'It does not report its requests to etcd.';
+  return `Our requests to the API server. ${source} ${ownReadsText(run)}`.trim();
 }
 
 export function RequestsTab({ state }: ViewProps): VNode {

@@ -1,7 +1,8 @@
 /** The continue tokens of the run, one page at a time. */
 import type { VNode } from 'preact';
 import { thousands } from '#common/text/numbers';
-import { tokenPosition } from '#common/text/tokenPosition';
+import { upperFirst } from '#common/text/sentences';
+import { tokenOrigin, tokenPosition } from '#common/text/tokenPosition';
 import { afterPageTexts } from '../../run/afterPage';
 import { hasNextPage, isRunning, type Run } from '../../run/run';
 import {
@@ -30,6 +31,9 @@ function validityText({ resourceVersion, onEtcd, checkedAt }: CheckedToken, run:
   return hasVerdict ? checkTitle(onEtcd, checkedAt) : `${onEtcd.title}. ${onEtcd.detail}`;
 }
 
+/** Has no text, and so is left out, unless the start key shows where the token came from. */
+export const originRow = (start: string): Fact => ['From', upperFirst(tokenOrigin(start) ?? '')];
+
 function answerRows(answer: RunTokenAnswer | null, run: Run): Fact[] {
   if (!answer) return [['Validity', 'Checking…']];
   if ('failure' in answer) return [['Not decoded', answer.failure.sentence]];
@@ -43,6 +47,7 @@ function answerRows(answer: RunTokenAnswer | null, run: Run): Fact[] {
   return [
     [`Continues ${where}`, key],
     ['Revision', resourceVersion.startsWith('-') ? 'Latest' : resourceVersion],
+    originRow(start),
     ['Validity', validityText(answer.facts, run)],
   ];
 }

@@ -11,7 +11,7 @@ import { Button, TextField } from '../../toolkit';
 import { factsTable, type Fact } from './factsTable';
 import { Menu } from '../controls/menu';
 import type { MenuEntry } from '../controls/menuList';
-import { RunToken } from './runToken';
+import { originRow, RunToken } from './runToken';
 import { focusById, type ViewProps } from '../view';
 
 const refusals: Readonly<Record<Exclude<TokenVerdict, 'ok'>, string>> = {
@@ -181,7 +181,11 @@ export function TokenTab(view: ViewProps): VNode {
           {facts && facts.verdict !== 'credential' && (
             <div class="token-result">
               {facts.resumesAt !== '' &&
-                factsTable('Token details', [resumeRow(facts, isOwnList), requestRow(state)])}
+                factsTable('Token details', [
+                  resumeRow(facts, isOwnList),
+                  originRow(facts.start),
+                  requestRow(state),
+                ])}
               {actionsOf(facts, view)}
             </div>
           )}

@@ -16,10 +16,12 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher"
 )
 
-// etcd stands below the cache: it holds no object, and notes what reaches it for a request of the grid.
+// etcd stands below the cache: it sends objects only to fill the cache, and notes what reaches it for a request of the grid.
 type etcd struct {
 	storage.Interface
 	revision string
+	// pods fill the cache.
+	pods []example.Pod
 	// unready closes when the cache's own list may end, which it never does while it is nil.
 	unready <-chan struct{}
 }
@@ -46,6 +48,9 @@ func (s *etcd) GetList(ctx context.Context, key string, opts storage.ListOptions
 			return context.Canceled
 		}
 		revision = cached
+		if pods, ok := list.(*example.PodList); ok {
+			pods.Items = s.pods
+		}
 	case key == prefix:
 		// How releases to 1.32 read etcd's current revision.
 		request.events = append(request.events, "revision")

@@ -21,12 +21,15 @@ type answers struct {
 	Decided    decidedGrid      `json:"decided"`
 	Served     servedGrid       `json:"served"`
 	Got        gotGrid          `json:"got"`
+	CacheToken tokenStarts      `json:"cacheToken"`
 }
 
 func main() {
 	klog.SetOutput(io.Discard)
 	klog.LogToStderr(false)
 	all := &answers{Kubernetes: kubernetes, Release: release(), Gates: knownGates()}
+	// The grids change the gates, so this comes first.
+	all.CacheToken = cacheTokens()
 	all.Decided = decide()
 	all.Served = serve()
 	all.Got = get()

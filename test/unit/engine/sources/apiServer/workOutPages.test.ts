@@ -7,7 +7,6 @@ import { runList } from '#engine/lists/run';
 import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
-import { lastWriteOf } from '#engine/sources/apiServer/lastWrite';
 
 const tokenAfter = (key: string, rv = 7): string =>
   Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv, start: `${key}\0` })).toString('base64url');
@@ -19,6 +18,9 @@ const page = (names: string, metadata: object = {}): object => ({
 });
 const full = (names: string) => page(names, { continue: tokenAfter(`web/${names.at(-1)}`) });
 const count = (keys: number) => page('a', { continue: 'any', remainingItemCount: keys - 1 });
+
+/** Its tokens do not show who served, so we send it only counts. */
+const NO_PROBES = 'v1.38.0';
 
 /** Each list request gets the next reply. */
 function serve(replies: object[], gitVersion = 'v1.34.3') {
@@ -87,7 +89,7 @@ it.each<[string, Partial<ListRequest>, object[], number[], number]>([
   ['a walk', { toEnd: true }, [full('ab'), page('cd'), count(5), count(3)], [], 5],
 ])('sends no more than it needs for %s', async (_, request, replies, sizes, evaluated) => {
   const own = replies.length - (request.toEnd ? 2 : 1);
-  const { etcd, ownRequests } = await serve(replies).list(request);
+  const { etcd, ownRequests } = await serve(replies, NO_PROBES).list(request);
   expect([etcd?.pages.map(({ keys }) => keys), etcd?.evaluated]).toEqual([sizes, evaluated]);
   expect(ownRequests).toHaveLength(own);
 });
@@ -112,7 +114,7 @@ it.each<[string, Partial<ListRequest>, object[]]>([
   ['impossibleCount', {}, [page('a'), count(1e15)]],
 ])('gives no pages, and sends nothing more: %s (%#)', async (why, request, replies) => {
   const own = replies.length - 1;
-  const result = await serve(replies).list(request);
+  const result = await serve(replies, NO_PROBES).list(request);
   expect([result.why, result.etcd, result.ownRequests.length]).toEqual([why, undefined, own]);
 });
 
@@ -121,17 +123,6 @@ it("counts where a walk's first page ends, and refuses a count that leaves too f
     serve([full('ab'), page('cd'), count(9), count(after)]).list({ toEnd: true });
   expect(await walk(3)).toMatchObject({ etcd: { keys: 9, evaluated: 9 }, firstPageKeys: 6 });
   expect((await walk(8)).why).toBe('impossibleCount');
-});
-
-it('finds the last write that an object shows', () => {
-  const managedFields = [{ time: '2026-03-01T10:00:00Z' }, {}, { time: '2026-02-01T10:00:00Z' }];
-  const creationTimestamp = '2026-01-01T10:00:00Z';
-  expect(lastWriteOf({ metadata: { creationTimestamp, managedFields } })).toBe(
-    '2026-03-01T10:00:00Z',
-  );
-  expect(lastWriteOf({ metadata: { creationTimestamp, managedFields: 'x' } })).toBe(
-    creationTimestamp,
-  );
 });
 
 it('gives no pages for a walk if an earlier page has a token but is not full', async () => {

@@ -4,6 +4,7 @@ import { utf8 } from '#common/cluster/bytes';
 import { setGates } from '#engine/store/cache/versions/gates';
 import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
 import type { VersionFacts } from '#engine/store/cache/versions/rules';
+import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import {
   CHECKED_RELEASES,
   KUBERNETES_VERSIONS,
@@ -55,6 +56,13 @@ describe.each(KUBERNETES_VERSIONS)('Kubernetes %s', (version) => {
     const { release, gates: known } = decidedBy(version);
     expect(release).toBe(CHECKED_RELEASES[version]);
     expect(Object.keys(known).length).toBeGreaterThan(1);
+  });
+
+  it("marks its cache's tokens as our capabilities say", () => {
+    const { marksCacheTokens, paginates } = capabilitiesOf(version);
+    const start = (key: string): string =>
+      paginates ? `${marksCacheTokens ? '/' : ''}${key}\0` : '';
+    expect(decidedBy(version).cacheToken).toEqual({ all: start('ns/a'), namespace: start('a') });
   });
 
   it('makes the same decisions as our shouldDelegateList', () => {
