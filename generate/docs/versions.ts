@@ -1,5 +1,6 @@
 /** What docs/rules.md says of the Kubernetes versions, as `etcd-list explain` decides for each. */
 import { utf8 } from '../../server/common/cluster/bytes';
+import { capabilitiesOf } from '../../server/engine/store/cache/versions/capabilities';
 import { defaultGates, gatesInVersion } from '../../server/engine/store/cache/versions/gates';
 import {
   CHECKED_RELEASES,
@@ -75,6 +76,13 @@ const answers =
 const token = encodeContinue(utf8('/pods/web/a\0'), utf8('/pods/'), 7n);
 const notReady = ['not ready'];
 
+/** Who serves the next page of a resource that has not changed since etcd's last compaction. */
+const withoutWrite: Cell = (version) =>
+  answers(
+    `list pods --limit=500 --continue=${token}`,
+    capabilitiesOf(version).dropsSnapshots ? ['no longer has a snapshot'] : [],
+  )(version);
+
 const retryAfter: Cell = (version) => {
   const { text } = outcome(version, 'list pods', notReady);
   return /\d+ to \d+/.exec(text)?.[0] ?? /\d+(?= second)/.exec(text)?.[0] ?? '';
@@ -92,6 +100,7 @@ export function decisions(): string {
     row('… `Retry-After` of this 429, in seconds', retryAfter),
     row('… cache not ready, with a limit', answers('list pods --limit=500', notReady)),
     row('next page', answers(`list pods --limit=500 --continue=${token}`)),
+    row('… no write since the last compaction', withoutWrite),
     row('`resourceVersion=0`', answers('list pods --resource-version=0')),
     row(
       '`resourceVersionMatch=Exact`',

@@ -115,7 +115,7 @@ describe('objects that compress well', () => {
   }
 
   it('are sent at their full size in explain', async () => {
-    const text = await output(await withLargeMaps(), 'explain configmaps --measure');
+    const text = await output(await withLargeMaps(), 'explain configmaps --measure --verbose');
     expect(text).toMatch(/Client .*5\.\d MB/);
     expect(text).toMatch(/Flow control .*\b1 seat\b/);
   });

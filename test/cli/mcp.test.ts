@@ -138,11 +138,7 @@ describe('the tools on the demo', () => {
     ['usage', {}, /^\{"findings":\[\{"title":"route-operator keeps rewriting/],
     ['usage', {}, /"mostRewritten":\[\{"key":"[^"]+",[^}]*"writes":\d+/],
     ['audit', {}, /"findings":\[\{[^}]*"severity":"error","title":"inventory lists all Pods/],
-    [
-      'explain',
-      { query: 'kubectl get events -A' },
-      /serves this list from etcd.*a sample|Based on/,
-    ],
+    ['explain', { query: 'kubectl get events -A' }, /keys from etcd.*a sample|Based on/],
     ['explain', { query: 'etcdserver: mvcc: database space exceeded' }, /etcd is full/],
     ['explain', { query: '410 Gone' }, /From an API server, 410 Gone/],
     ['lint', { paths: ['pod.yaml'] }, /"code":"not-a-string"/],

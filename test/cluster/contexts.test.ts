@@ -158,10 +158,12 @@ describe.skipIf(under === undefined)('--context', () => {
 
   it("works out etcd's pages for a user without the metrics", async () => {
     const { stderr } = await run('get', 'pods', '-l', 'no-such', '--limit=10', '--context=reader');
-    expect(stderr).toMatch(/^Your API server \(Kubernetes 1\.\d+, default settings\) reads /m);
+    expect(stderr).toMatch(
+      /^Your API server \(Kubernetes 1\.\d+, (?:default settings|probed just now)\) reads /m,
+    );
     expect(stderr).toMatch(/reads? 61 keys from etcd in 3 requests\.$/m);
     expect(stderr).toMatch(
-      / 10 +█+\n.* 20 +█+\n.* 31 +█+\n61 of 61 keys evaluated · worked out from 1 one-row/,
+      / 10 +█+\n.* 20 +█+\n.* 31 +█+\n61 of 61 keys evaluated · worked out from [12] one-row/,
     );
     expect(stderr).not.toContain('warning');
   });

@@ -85,8 +85,9 @@ function wrongCounts({ answer, cost, rows, pages }: Said, real: Measured): strin
     'pages of get': real.keys === 0 || pages.length === 0 || pageKeys === real.keys,
     'rows of explain': holds(cost.sent.objects, real.rows),
     'reads of explain': holds(cost.etcd.keys, real.keys) && holds(cost.scanned, real.scanned),
-    'keys in the headline': (stated(/reads ([\d,]+) key/) ?? real.keys) === real.keys,
-    'scans in the headline': (stated(/scans ([\d,]+) (?!to)/) ?? real.scanned) === real.scanned,
+    'keys in the headline': (stated(/\) would read ([\d,]+) key/) ?? real.keys) === real.keys,
+    'scans in the headline':
+      (stated(/\) would read [^;]*scan ([\d,]+) (?!to)/) ?? real.scanned) === real.scanned,
   };
   return Object.entries(checks).flatMap(([name, isRight]) => (isRight ? [] : [name]));
 }

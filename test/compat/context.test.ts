@@ -69,7 +69,7 @@ it("works out etcd's pages from two requests of its own, which the totals leave 
 });
 
 it.each([
-  ['pods --resource-version=0', { why: 'anyRevision', ownRequests: [] }],
+  ['pods --resource-version=0', { why: 'anyRevision', ownRequests: [{ rows: 1 }] }],
   ['pods a -n shop', null],
 ])('get %s has the workedOut %j, and exits with 0', async (args, workedOut) => {
   const { code, stderr } = await get(`${args} --receipt=json`);

@@ -387,7 +387,11 @@ describe.each([
 
     it('has the history, the last query and the columns', () => {
       const memory = remembered(workspaceState);
-      expect(new History(memory).entries()).toEqual(workspaceState['etcdList.history']);
+
+      // A loaded run also gets a plan.
+      expect(new History(memory).entries()).toMatchObject(
+        workspaceState['etcdList.history'],
+      );
       expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
       const columns = new ColumnChoices(remembered(globalState));
       expect(columns.all()).toEqual(globalState['etcdList.columns']);

@@ -10,29 +10,45 @@ import { etcdMissing } from '#test/etcd/etcdServer';
 import { requireOrSkip } from '#test/requireOrSkip';
 import { controlPlaneReleases, findControlPlane, findKubernetes } from '../cluster/programs.mjs';
 import {
+  askCheaper,
   askEditor,
   askExplain,
   askGet,
+  askHover,
+  askMcp,
+  askPipe,
   askRun,
   UNKNOWN,
   type Answer,
   type Shown,
   type SourceName,
 } from './frontEnds';
-import { LINES, SKIFFS, startYard, type Server, type Work, type Yard } from './yard';
+import { LINES, SKIFFS, startYard, type Line, type Server, type Work, type Yard } from './yard';
 
 const HINT = 'see node test/programs/get.mjs';
 const hasPrograms = findKubernetes() && controlPlaneReleases.every(findControlPlane);
 const isMissing = requireOrSkip('Kubernetes 1.31 or 1.34', hasPrograms, HINT);
 
-const FRONT_ENDS = { run: askRun, get: askGet, explain: askExplain, editor: askEditor };
+const RUNS = { run: askRun, get: askGet, editor: askEditor };
+const SAMPLES = { explain: askExplain, pipe: askPipe, mcp: askMcp, cheaper: askCheaper };
+const FRONT_ENDS = { ...RUNS, ...SAMPLES, hover: askHover };
 
 type Case = readonly [frontEnd: keyof typeof FRONT_ENDS, source: SourceName];
 
 const on = (source: SourceName): Case[] =>
   (['run', 'get', 'explain', 'editor'] as const).map((frontEnd) => [frontEnd, source]);
 
-const ALL_CASES: Case[] = [...on('etcd'), ...on('snapshot'), ...on('context'), ['run', 'counters']];
+const ON_CONTEXTS: Case[] = [
+  ...on('context'),
+  ['pipe', 'context'],
+  ['mcp', 'context'],
+  ['cheaper', 'context'],
+  ['hover', 'context'],
+  ['get', 'tenant'],
+  ['pipe', 'tenant'],
+];
+
+const ALL_CASES: Case[] = [...on('etcd'), ...on('snapshot'), ...ON_CONTEXTS, ['run', 'counters']];
 
 /** Each source and each front end, but not every pair. */
 const SOME_CASES: Case[] = [
@@ -42,6 +58,9 @@ const SOME_CASES: Case[] = [
   ['run', 'context'],
   ['explain', 'context'],
   ['editor', 'context'],
+  ['pipe', 'context'],
+  ['cheaper', 'context'],
+  ['get', 'tenant'],
 ];
 
 /** A state of a cluster. Each one follows from the one before. */
@@ -57,6 +76,8 @@ interface Cluster extends Server {
   readonly states: readonly State[];
   /** Sources that cannot show why etcd serves the lists. There, an answer must say what it assumes. */
   readonly hiddenOn?: readonly SourceName[];
+  /** etcd serves what the cache does by default. A context shows that only where we read a token. */
+  readonly hidesCache?: true;
 }
 
 const AS_STARTED: State = { title: 'as it started', cases: ALL_CASES };
@@ -81,23 +102,29 @@ const CLUSTERS: Readonly<Record<string, Cluster>> = {
     release: '1.34.3',
     flags: [`--watch-cache-sizes=pods#0,${SKIFFS}#0`],
     hasSkiffs: true,
-    hiddenOn: ['context'],
+    hidesCache: true,
     states: [AS_STARTED],
   },
   '1.34, on etcd 3.4': {
     release: '1.34.3',
     etcd: '3.4',
-    hiddenOn: ['snapshot', 'context'],
+    hidesCache: true,
+    hiddenOn: ['snapshot'],
     states: [
       {
         ...AS_STARTED,
-        cases: [...on('etcd'), ['run', 'snapshot'], ['run', 'context'], ['run', 'counters']],
+        cases: [...on('etcd'), ['run', 'snapshot'], ...ON_CONTEXTS, ['run', 'counters']],
       },
     ],
   },
 };
 
 const EVENTS = LINES.findIndex(({ query }) => query.resource === 'events');
+
+/** A short list of one page without a selector has no token, and gets no probe after a run. */
+const isUnprobed = ({ query }: Line): boolean =>
+  query.namespace !== undefined || query.resource === SKIFFS;
+
 const FIGURES = ['keys', 'scanned'] as const;
 const numberOf = (shown = ''): number => Number(shown.replaceAll(/\D/g, ''));
 
@@ -130,11 +157,15 @@ function holds(shown: string, counted: number): boolean {
 }
 
 /** Names each figure that the counters contradict. */
-function wrongFigures({ figures }: Answer, counted: readonly Work[]): string[] {
+function wrongFigures(
+  { figures }: Answer,
+  counted: readonly Work[],
+  skips = (_: number): boolean => false,
+): string[] {
   return counted.flatMap((work, index) =>
     FIGURES.flatMap((name) => {
       const shown = figures[index]?.[name] ?? 'nothing';
-      return holds(shown, work[name])
+      return skips(index) || holds(shown, work[name])
         ? []
         : `line ${index + 1}: ${name} are ${work[name]}, not ${shown}`;
     }),
@@ -153,16 +184,21 @@ function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
   }
 }
 
+const isContext = (source: SourceName): boolean => source === 'context' || source === 'tenant';
+
 /** An answer may not be vaguer than its source makes it. */
 function expectDefinite(figures: readonly Shown[], [frontEnd, source]: Case, state: State): void {
   const shown = figures.flatMap(({ keys, scanned }) => [keys, scanned]);
+  if (frontEnd === 'hover') return;
+
   expect.soft(shown).not.toContain(UNKNOWN);
 
-  // `explain` has only a sample.
-  if (frontEnd === 'explain') return;
+  // On a context, the tokens show who serves.
+  if (isContext(source)) expect.soft(shown.join('; ')).not.toContain(' or ');
+  if (frontEnd in SAMPLES) return;
 
   // A run on etcd shows where each page ended, and the counters need no estimate.
-  if (source !== 'context') expect.soft(shown.join('; ')).not.toMatch(/~| to /);
+  if (!isContext(source)) expect.soft(shown.join('; ')).not.toMatch(/~| to /);
   if (state.provesCache) expect.soft(shown.join('; ')).not.toContain(' or ');
 }
 
@@ -180,6 +216,9 @@ describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
   });
 
   describe.skipIf(isSkipped).each(cluster.states)('$title', (state) => {
+    /** The first figures from a sample, and from a run, on a context. All later ones must equal them. */
+    const firstFigures = new Map<string, readonly Shown[]>();
+
     beforeAll(async () => {
       await state.enter?.(yard);
       await yard.settle();
@@ -193,8 +232,14 @@ describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
 
     it.each(state.cases)('has the cost that %s gives on %s', async (frontEnd, source) => {
       const answer = await FRONT_ENDS[frontEnd](yard, source);
-      const wrong = wrongFigures(answer, yard.counted);
-      const isHidden = cluster.hiddenOn?.includes(source) === true;
+      let counted = source === 'tenant' ? yard.countedForTenant : yard.counted;
+      const wrong = wrongFigures(answer, counted);
+      const hidesOnContext = cluster.hidesCache === true && source === 'context';
+      const isAssumed = (line: number): boolean =>
+        cluster.hiddenOn?.includes(source) === true ||
+        (hidesOnContext && frontEnd === 'hover') ||
+        (hidesOnContext && frontEnd in RUNS && isUnprobed(yard.lines[line]!));
+      const isHidden = wrongFigures(answer, counted, isAssumed).length === 0;
       const verdict =
         wrong.length === 0 ? '' : `${wrong.length} ${isHidden ? 'by default' : 'WRONG'}`;
       report.push([verdict, frontEnd, source, ...answer.figures.map(cell)]);
@@ -209,13 +254,18 @@ describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
       expect.soft(wrong, answer.text).toEqual([]);
 
       let { figures } = answer;
-      let { counted } = yard;
       const isStored = source === 'etcd' || source === 'snapshot';
       if (isStored && yard.eventsUrl !== undefined) {
         expect.soft(answer.text).toContain(yard.eventsUrl);
         expect.soft(figures[EVENTS]?.keys).toBe(UNKNOWN);
         figures = figures.toSpliced(EVENTS, 1);
         counted = counted.with(EVENTS, { keys: 0, scanned: 0 });
+      }
+
+      if (source === 'context' && frontEnd !== 'hover') {
+        const kind = frontEnd in RUNS ? 'run' : 'sample';
+        if (!firstFigures.has(kind)) firstFigures.set(kind, figures);
+        expect.soft(figures, answer.text).toEqual(firstFigures.get(kind));
       }
 
       expectDefinite(figures, [frontEnd, source], state);

@@ -37,8 +37,17 @@ export const LINES: readonly Line[] = [
   },
 ];
 
+/** The only line that the user `reader` may send. */
+export const TENANT_LINE: Line = {
+  args: 'pods -n yard-1 -l tier=edge --chunk-size=2',
+  query: { ...EDGE_PODS.query, namespace: 'yard-1', limit: '2' },
+};
+
 export const SKIFFS = 'skiffs.harbor.example';
 const SKIFFS_LINE: Line = { args: `${SKIFFS} -A`, query: { ...PODS, resource: SKIFFS } };
+
+export const queryText = (lines: readonly Line[]): string =>
+  lines.map(({ args }) => `kubectl get ${args}\n`).join('');
 
 export interface Server {
   readonly release: string;
@@ -60,10 +69,7 @@ type Entry = readonly [key: string, value: string];
 
 const NAMESPACES = ['yard-0', 'yard-1', 'yard-2', 'yard-3'];
 
-/**
- * Pods go straight into etcd, since the API server would date them today. On a context, a recent
- * time shows that no compaction has passed the write, and this test compacts without waiting.
- */
+/** Pods go straight into etcd, which is quicker than through the API server. */
 function storedPod(namespace: string, name: string, labels: object, spec: object): Entry {
   const creationTimestamp = '2024-01-01T00:00:00Z';
   const metadata = { name, namespace, uid: `${namespace}-${name}`, creationTimestamp, labels };
@@ -98,6 +104,20 @@ function namespaceWithEvents(namespace: string): Creation[] {
   return [['/api/v1/namespaces', { metadata: { name: namespace } }], ...events];
 }
 
+/** Lets the user `reader` list the Pods of one namespace, and nothing else. */
+async function addTenant(api: ApiClient): Promise<void> {
+  const apiGroup = 'rbac.authorization.k8s.io';
+  const path = `/apis/${apiGroup}/v1/namespaces/yard-1`;
+  const metadata = { name: 'tenant' };
+  const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['list'] }];
+  const roleRef = { apiGroup, kind: 'Role', ...metadata };
+  const subjects = [{ apiGroup, kind: 'User', name: 'reader' }];
+  await create(api, [
+    [`${path}/roles`, { metadata, rules }],
+    [`${path}/rolebindings`, { metadata, roleRef, subjects }],
+  ]);
+}
+
 async function addSkiffs(api: ApiClient): Promise<void> {
   const schema = { openAPIV3Schema: { type: 'object' } };
   const spec = {
@@ -119,9 +139,9 @@ async function addSkiffs(api: ApiClient): Promise<void> {
 /** A running cluster. `counted` and `snapshot` are of the last call of `settle`. */
 export class Yard {
   counted: readonly Work[] = [];
+  countedForTenant: readonly Work[] = [];
   readonly lines: readonly Line[];
   readonly snapshot: string;
-  readonly queryFile: string;
 
   constructor(
     server: Server,
@@ -133,12 +153,17 @@ export class Yard {
   ) {
     this.lines = server.hasSkiffs ? [...LINES, SKIFFS_LINE] : LINES;
     this.snapshot = join(certificates.dir, 'yard.db');
-    this.queryFile = join(certificates.dir, 'yard.etcdlist');
-    writeFileSync(this.queryFile, this.lines.map(({ args }) => `kubectl get ${args}\n`).join(''));
   }
 
   get etcdUrl(): string {
     return this.etcd.url;
+  }
+
+  /** Writes a query file, and returns its path. */
+  queryFile(lines: readonly Line[]): string {
+    const file = join(this.certificates.dir, 'yard.etcdlist');
+    writeFileSync(file, queryText(lines));
+    return file;
   }
 
   /** Counts the work of each line, and saves a snapshot. Call it after each change. */
@@ -146,6 +171,7 @@ export class Yard {
     const counted: Work[] = [];
     for (const line of this.lines) counted.push(await this.countWork(line));
     this.counted = counted;
+    this.countedForTenant = [await this.countWork(TENANT_LINE)];
     await compactAndSave(this, 1, this.snapshot);
   }
 
@@ -222,6 +248,7 @@ export async function startYard(server: Server, stops: (() => unknown)[]): Promi
   stops.push(stop, () => api.close());
 
   await Promise.all(NAMESPACES.map((namespace) => create(api, namespaceWithEvents(namespace))));
+  await addTenant(api);
   if (server.hasSkiffs) await addSkiffs(api);
   return new Yard(server, certificates, etcd, eventsUrl, api, address.kubeconfig);
 }

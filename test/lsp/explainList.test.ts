@@ -129,10 +129,10 @@ it('reads nothing by default, and only a bounded sample when asked to measure', 
 });
 
 it.each([
-  ['1.38', 'pods', '', /^Kubernetes 1\.38 \(assumed\) answers this list from its watch/],
-  ['1.38', 'events', '', /^Kubernetes 1\.38 .* from etcd.* Events have no watch cache by default/],
-  ['1.33', 'pods', '', /^Kubernetes 1\.33 \(from setting .* Later pages come from etcd\.$/],
-  ['1.30', 'pods', '', /^Kubernetes 1\.30 .* from etcd.* cannot paginate/],
+  ['1.38', 'pods', '', /^Your API server \(unknown version.*since 1\.31, it would read no keys/],
+  ['1.38', 'events', '', /^Your API server .* from etcd, since it has no watch cache for Events/],
+  ['1.33', 'pods', '', /^Your API server \(Kubernetes 1\.33, .* would read no keys from etcd/],
+  ['1.30', 'pods', '', /^Your API server \(Kubernetes 1\.30, .* from etcd.* cannot paginate/],
   ['1.38', 'pods', 'a in (b', /^Kubernetes .* refuses this request with 400 /],
   ['1.38', '/registry/pods/', '', /^etcd answers this list, because a key prefix /],
 ] as const)('says whether %s reads etcd for %s %s', async (version, resource, labels, text) => {
@@ -143,7 +143,7 @@ it.each([
 });
 
 it('bases the answer on a run, for one page or for all', async () => {
-  const client = await server.start();
+  const client = await server.start({ kubernetesVersion: '1.38', isVersionSet: true });
   const checkpoints = [{ keys: 19_901, matched: 200 }];
   const given = {
     keys: '20000',
@@ -162,11 +162,10 @@ it('bases the answer on a run, for one page or for all', async () => {
     return `${summary.answer} ${summary.basis}`;
   };
   expect(await answer('200', false)).toMatch(
-    /it scans 19,902 Pods and sends 200\. .*so it scans 1 more than this run checked\. Based on this run: 20,000 keys of /,
+    /scan 19,902 Pods in its watch cache\. It sends 200 Pods.*so it scans 1 more than this run checked\. Based on this run: 20,000 keys of /,
   );
   expect(await answer('500', false)).not.toContain('more than this run checked');
-  expect(await answer('50', true)).toMatch(/: over ~?\d pages it sends /);
-  expect(await answer('50', true)).not.toContain('scans');
+  expect(await answer('50', true)).toMatch(/It sends [^(]+ \([^)]+ pages\)/);
 });
 
 it('leaves the advice on missing counts to the panel', async () => {
@@ -256,7 +255,7 @@ async function withStoredServer(version: string, isBusy = false, ...flags: strin
   const client = await server.start();
   await connectTo(client, etcd.endpoint);
   const answer = async (measure: boolean) =>
-    (await client.request('etcdList/explainList', params({ measure }))).summary.answer;
+    (await client.request('etcdList/explainList', params({ measure }))).summary.plan?.yours?.server;
   return { client, state, store, answer };
 }
 
@@ -274,7 +273,7 @@ it('keeps the stored version if Refresh cannot read it', async () => {
 
 it('reads the stored version again to measure, after a failed read and after an upgrade', async () => {
   const { state, store, answer } = await withStoredServer('v1.30.2', true);
-  expect(await answer(false)).toContain('(assumed)');
+  expect(await answer(false)).toBe('');
 
   state.isBusy = false;
   expect(await answer(true)).toContain('Kubernetes 1.30.2');

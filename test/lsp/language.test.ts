@@ -401,7 +401,7 @@ list pods -l 'app in (web'
       textDocument: { uri: queries },
       position: { line: 1, character: 1 },
     });
-    expect(hover.contents.value).toMatch(/^Kubernetes .* answers this list from its watch cache/);
+    expect(hover.contents.value).toMatch(/^Your API server .* would read no keys from etcd/);
     await connectTo(client, etcd.endpoint);
     expect(await explain(0)).toMatch(/Every member of etcd supports RequestWatchProgress/);
     expect(await explain(2)).toContain('Refused with 400 "unable to parse requirement: ');

@@ -190,6 +190,7 @@ export class ContextConnection extends OpenConnection {
     if (isHidden || isDeepStrictEqual(described, this.release)) return false;
 
     this.release = this.serverDescription = described;
+    this.server.keepVersion(described);
     return true;
   }
 

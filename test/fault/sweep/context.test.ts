@@ -366,7 +366,9 @@ const cases: Case[] = [
   {
     ...editor('measuring', measuring),
     shows: /sample/,
-    gaps: [{ request: /^\/metrics/, says: /^Kubernetes .* by default/m }],
+    gaps: [
+      { request: /^\/metrics/, says: /^Your API server .*(?:default settings|probed just now)/m },
+    ],
     faults: FEW_FAULTS,
   },
   { ...editor('overview', overviewPage), shows: /pods/, gaps: WATCHED_SERVER, faults: FEW_FAULTS },

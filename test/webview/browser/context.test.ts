@@ -87,6 +87,25 @@ describe.skipIf(noBrowser)('the panel', () => {
       expect(await textOf('.trips-box .hint')).toContain('2 one-row requests of our own (2.0 kB)');
     });
 
+    it('shows who served each page that has a token', async () => {
+      await open(
+        (host) => {
+          withContext(served.forbidden)(host);
+          host.list = served.servedList(served.forbidden, ['cache', 'etcd']);
+        },
+        { width: 900, height: 620 },
+      );
+      await allPages(panel);
+      await panel.page.getByRole('tab', { name: 'Requests' }).click();
+      await panel.says('Served by');
+      expect(await panel.page.locator('.trips .grid-body .cell.text').allInnerTexts()).toEqual([
+        'watch cache',
+        'etcd',
+        '–',
+      ]);
+      if (process.env['PICTURES'] === '1') await takePictures(panel, 'context-served-by');
+    });
+
     it('shows rows and starts a watch while the pages are still being worked out', async () => {
       await open(withContext({ continue: '' }));
       panel.host.openEnded.add('etcdCost');

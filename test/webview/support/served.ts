@@ -1,4 +1,5 @@
 /** What the scripted host answers on a kubeconfig context: 300 Pods in pages of 100. */
+import type { PageServer } from '#common/cluster/shownServers';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { ListDone, ListRow } from '#protocol/model';
 import type { SourceChoice } from '#protocol/messages/panel';
@@ -113,14 +114,16 @@ export const allPagesCost: EtcdCost = {
 
 /** One page, or two if the list follows its tokens. The third page is the last. */
 export const servedList =
-  (ending: Partial<ServedTotal>): ListScript =>
+  (ending: Partial<ServedTotal>, servers: readonly PageServer[] = []): ListScript =>
   ({ position, follow }, emit) => {
     const from = position?.rows ?? 0;
     const times = follow ? [31, 68] : [45];
     times.forEach((durationMs, index) => {
       emit({ kind: 'page', page: started(index + 1), done: false });
       emit({ kind: 'rows', rows: data.rows(from + 100 * index, 100) });
-      emit({ kind: 'page', page: page(index + 1, { durationMs }), done: true });
+      const servedBy = servers[from / 100 + index];
+      const ended = page(index + 1, { durationMs, ...(servedBy && { servedBy }) });
+      emit({ kind: 'page', page: ended, done: true });
     });
     const returned = 100 * times.length;
     return Promise.resolve(

@@ -334,3 +334,9 @@ it('ranks a list although /metrics never ends', { timeout: 20_000 }, async () =>
   expect(cost.plan?.yours?.lane).toMatchObject({ work: { keys: 300 } });
   expect(await client.request('etcdList/status', null)).toMatchObject({ probing: true });
 });
+
+it('says of the first page after connecting that etcd served it', async () => {
+  const { client } = await connect(403);
+  await listOnAnySource(client, { resource: 'events', limit: '300' });
+  expect(JSON.stringify(client.events)).toContain('"servedBy":"etcd"');
+});
