@@ -99,6 +99,7 @@ async function serve(isCached: IsCached, version = 'v1.34.3', given: Evidence[] 
     const [yours] = laneLabels({ ran: 'yours', state: 'done', got: {}, ...lanes });
     return {
       shows: `${yours?.keys}, ${yours?.details.at(-1)}`,
+      scanned: yours?.work.figure,
       servers: pages.map(({ servedBy }) => servedBy),
       probes: probes().length,
     };
@@ -143,6 +144,13 @@ describe('a run', () => {
     ['two pages with a selector', BUSY, { ...APP, limit: 6n }, '0 keys, probed just now', 0],
     ['one page with a selector', OLD_ETCD, APP, '100 keys, probed just now', 1],
     ['a last page', QUIET, { continueToken: tokenAt('p89\0') }, '10 keys, probed just now', 1],
+    [
+      'the token of a 410',
+      QUIET,
+      { continueToken: tokenAt('p89\0', -1) },
+      '0 keys, probed just now',
+      1,
+    ],
     ['one small page', NO_CACHE, { limit: 500n }, '0 keys, by default', 0],
     ['version 0', OLD_ETCD, ANY, '0 keys, probed just now', 1],
     ['version 0 without a cache', NO_CACHE, { ...ANY, ...APP }, '100 keys, probed just now', 1],
@@ -173,7 +181,11 @@ describe('a run', () => {
   });
 
   it('needs no version for a token of the cache', async () => {
-    expect((await (await serve(BUSY, '')).run()).shows).toBe('0 keys, by its replies');
+    // The cache of 1.38 would scan fewer, but its tokens have no slash.
+    expect(await (await serve(BUSY, '')).run()).toMatchObject({
+      shows: '0 keys, by its replies',
+      scanned: '300',
+    });
   });
 
   it('keeps its counts and the defaults if the probe fails', async () => {
@@ -216,6 +228,11 @@ describe('explain', () => {
     const { explained, probes } = await serve(isCached);
     expect((await explained()).answer).toMatch(answer);
     expect(probes()).toHaveLength(probeCount);
+  });
+
+  it('knows that a cache in use serves version 0 too', async () => {
+    const { explained } = await serve(BUSY);
+    expect((await explained({ resourceVersion: '0' })).answer).toContain('probed just now');
   });
 
   it('asks for a later page of Secrets, of which it reads only one', async () => {
