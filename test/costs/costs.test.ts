@@ -184,13 +184,19 @@ function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
   }
 }
 
+/** Without counts, a hover has no figures. It must still name etcd wherever etcd sends keys. */
+function expectEtcdNamed({ text }: Answer, counted: readonly Work[]): void {
+  const hovers = text.split('\n');
+  for (const [index, { keys }] of counted.entries()) {
+    expect.soft(hovers[index]).toMatch(keys > 0 ? /(?<!no keys) from etcd/ : /watch cache/);
+  }
+}
+
 const isContext = (source: SourceName): boolean => source === 'context' || source === 'tenant';
 
 /** An answer may not be vaguer than its source makes it. */
 function expectDefinite(figures: readonly Shown[], [frontEnd, source]: Case, state: State): void {
   const shown = figures.flatMap(({ keys, scanned }) => [keys, scanned]);
-  if (frontEnd === 'hover') return;
-
   expect.soft(shown).not.toContain(UNKNOWN);
 
   // On a context, the tokens show who serves.
@@ -262,7 +268,9 @@ describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
         counted = counted.with(EVENTS, { keys: 0, scanned: 0 });
       }
 
-      if (source === 'context' && frontEnd !== 'hover') {
+      if (frontEnd === 'hover') {  expectEtcdNamed(answer, counted);; return; }
+
+      if (source === 'context') {
         const kind = frontEnd in RUNS ? 'run' : 'sample';
         if (!firstFigures.has(kind)) firstFigures.set(kind, figures);
         expect.soft(figures, answer.text).toEqual(firstFigures.get(kind));
