@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { findResource } from '#engine/kube/resources/resources';
@@ -254,9 +254,9 @@ describe('our own run', () => {
     ];
     const pageEnds = Object.assign(new PageEnds(), { keys: 250, ends, pages: 2 });
     pageEnds.addRows([70n, 9n].map((modRevision) => ({ modRevision }) as never));
-    const range = vi.fn(() =>
-      compacted instanceof Error
-        ? Promise.reject(compacted)
+    const range = vi.fn((_: unknown, { signal }: { signal: AbortSignal }) =>
+      compacted instanceof Error || signal.aborted
+        ? Promise.reject(new Error('failed'))
         : Promise.resolve({ kvs: compacted === undefined ? [] : [{ value: utf8(compacted) }] }),
     );
     const etcd = { range } as unknown as EtcdReader;
@@ -273,6 +273,13 @@ describe('our own run', () => {
     ['the key cannot be read', new Error('denied'), undefined],
   ])('proves the cache of 1.34 or not if %s', async (_, compacted, servedBy) => {
     expect(await onEtcd(V134, compacted)).toMatchObject({ servedBy, reads: 1 });
+  });
+
+  it('does without the compaction after 5 s', async () => {
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(AbortSignal.abort());
+    onTestFinished(() => timeout.mockRestore());
+    expect((await onEtcd(V134, '70')).yours?.lane.is).toBe('eitherOr');
+    expect(timeout).toHaveBeenCalledWith(5000);
   });
 
   it('reads the compaction only if that can change the answer', async () => {
