@@ -222,7 +222,7 @@ describe('surprises', () => {
   it.each([
     ['pods -l a=b --selector=c=d', 'only the last -l counts'],
     ['kubectl get pods -l a=b -lc=d', 'only the last -l counts'],
-    ['pods -l a=b --limit=5', 'no remainingItemCount'],
+    ['pods -l a=b --limit=5 --verbose', 'no remainingItemCount'],
     ['po --field-selector status.phase=Running', 'CrashLoopBackOff'],
     ['po --field-selector status.phase!=Running', 'misses Pods in CrashLoopBackOff'],
   ])('explain %s says "%s"', async (query, text) => {

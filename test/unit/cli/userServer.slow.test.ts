@@ -111,7 +111,7 @@ it('takes the oldest of several API servers, and says that they differ', async (
 it('gives each version that differs if none is stored', async () => {
   const run = await etcdWith(STARTED);
   expect(await run(`get ${EDGE} --limit=10`)).toContain(
-    '(unknown version, default settings): before 1.31, it would read 10 keys from etcd in 1 request; on 1.31 to 1.33, it would read no keys from etcd, and scan 100 Pods in its watch cache; since 1.34, it would read no keys from etcd, and scan 11 to 100 Pods in its watch cache.',
+    '(unknown version, default settings): before 1.31, it would read 10 keys from etcd in 1 request; since 1.31, it would read no keys from etcd, and scan 11 to 100 Pods in its watch cache.',
   );
   expect(await run('get events -A')).toContain('since it has no watch cache for Events.');
 });
@@ -223,7 +223,7 @@ it('counts a resource in the etcd that the manifest names for it, but not in the
   const flags = `--from-manifest=${manifest} --insecure-transport`;
 
   const onItsEtcd = await etcdWith({});
-  expect(await onItsEtcd(`explain pods -A --measure ${flags}`)).toContain('scans 100 Pods');
+  expect(await onItsEtcd(`explain pods -A --measure ${flags}`)).toContain('scan 100 Pods');
   expect(await onItsEtcd(`get pods -A ${flags}`)).toContain('scan 100 Pods');
 
   const onMainEtcd = await etcdWith(STARTED);

@@ -423,7 +423,7 @@ describe('a refused request', () => {
   it.each([401, 403, 429])('never reached storage with %d', async (code) => {
     const printed = await explain(logged(code));
     expect(printed).toContain(`got status ${code}. It was refused, and never reached storage.`);
-    expect(printed).toContain(`${WOULD} Kubernetes`);
+    expect(printed).toContain(`${WOULD} Your API server`);
   });
 
   it.each(['--verbose', '--keys=900', '--output=json'])(

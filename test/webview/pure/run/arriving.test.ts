@@ -73,7 +73,7 @@ it('shows only the bytes received if the size is unknown', () => {
     '',
   ]);
   const waiting = { ...started(1), ended: false };
-  expect(cellTexts(apiServerTable, waiting)).toEqual(['1', '100', '…', '…', '…', '']);
+  expect(cellTexts(apiServerTable, waiting)).toEqual(['1', '100', '…', '–', '…', '…', '']);
 });
 
 it.each([
