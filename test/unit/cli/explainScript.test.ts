@@ -395,3 +395,21 @@ it('does not call -o name an ignored flag, since it changes the advice', async (
   expect(await warning('name')).toBe('');
   expect(await warning('wide')).toContain('--output has no effect');
 });
+
+it('does not take one indented command below a title for a Makefile', async () => {
+  const input = 'Steps:\n  kubectl get pods -A\n';
+  expect(await runCommand(['explain', '-'], { input })).toMatchObject({ code: 2, stdout: '' });
+});
+
+it('does not advise moving a watch before its loop', async () => {
+  const loop = 'for id in a b; do kubectl get pods -n dock -w; done';
+  const { stdout } = await explain([loop], '-o', 'json');
+  expect(stdout).toContain('pods');
+  expect(stdout).not.toContain('beforeLoop');
+});
+
+it('does not name a loop first whose list reads nothing', async () => {
+  const lines = ['kubectl get pods -A', 'while kubectl get pods -n dock; do :; done'];
+  const { stdout } = await explain(lines, '--keys=0', '--kubernetes-version=1.38');
+  expect(stdout).toContain('Costliest in a loop: line 2');
+});

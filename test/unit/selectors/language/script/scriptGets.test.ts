@@ -339,3 +339,17 @@ it('reads the code of a Markdown file, and not its prose or output', () => {
     );
   }
 });
+
+it("reads a command behind minikube's hyphens in a function", () => {
+  const script = 'kc() { minikube kubectl -- "$@"; }\nkc get pods';
+  expect(readScript(script, 'shellscript').otherLists).toMatchObject([{ line: 2 }]);
+});
+
+it('takes no function for a wrapper that only looks for kubectl', () => {
+  const script = 'check() { which kubectl; }\ncheck';
+  expect(readScript(script, 'shellscript').otherLists).toEqual([]);
+});
+
+it('passes on no output format of kubectl events', () => {
+  expect(queries('kubectl events -o name')).toEqual(['events']);
+});
