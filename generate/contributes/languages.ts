@@ -21,7 +21,12 @@ export const languageContributions = {
   // A language's default beats the user's own general setting, so only our languages get one.
   configurationDefaults: {
     'workbench.editorAssociations': { 'etcd-list-rule:/**/*.md': 'vscode.markdown.preview.editor' },
-    [`[${queryLanguage}]`]: { 'editor.snippetSuggestions': 'none' },
+    [`[${queryLanguage}]`]: {
+      // Enter ends the line, and Tab accepts a suggestion.
+      'editor.acceptSuggestionOnEnter': 'off',
+      'editor.snippetSuggestions': 'none',
+      'editor.wordBasedSuggestions': 'off',
+    },
     [`[${RESULTS_LANGUAGE}]`]: {
       // VS Code would frame each dash that stands for an unknown figure.
       'editor.unicodeHighlight.ambiguousCharacters': false,
