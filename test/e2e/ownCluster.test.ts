@@ -178,11 +178,11 @@ kubectl get events --sort-by=.lastTimestamp
       await panel.ask({ resource: 'configmaps', contains: 'amber', limit: '2' });
       await panel.untilEnded(async () => {
         await panel.button('Run').click();
-        await code.page.getByText(/downloads up to 32 whole configmaps/).waitFor();
+        await code.page.getByText(/may download all 32 configmaps/).waitFor();
         await code.page.getByRole('button', { name: 'Read everything' }).click();
       });
       await panel.footerSays(/^2 rows/);
-      await panel.totalsSay(/cannot search: it sent \d+ whole objects, and we kept 2\./);
+      await panel.totals.getByText(/it sent \d+ whole objects, and we kept 2\.\s*$/).waitFor();
       await screens(code, '10 search with a limit');
       await panel.follow('Next page');
       await panel.footerSays(/^3 rows · complete/);
@@ -196,7 +196,7 @@ kubectl get events --sort-by=.lastTimestamp
       await panel.frame.getByRole('switch', { name: 'Watch' }).click();
 
       await panel.run({ resource: 'pods', contains: 'cart', limit: '' });
-      await panel.totalsSay(/it sent 60 whole objects, and we kept 15\./);
+      await panel.totals.getByText(/it sent 60 whole objects, and we kept 15\./).waitFor();
       await screens(code, '11 search');
       await panel.ask({ contains: '' });
     });

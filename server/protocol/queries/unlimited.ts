@@ -19,7 +19,7 @@ export function readsAll(query: ListQuery, measure: Measure): string {
   const { keys, bytes, streams, isFiltered, isServedSearch } = measure;
   const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
   if (isServedSearch) {
-    return `An API server cannot search, so this downloads up to ${thousands(keys)} whole ${query.resource}${where}, about ${roughBytes(bytes)}.`;
+    return `An API server cannot search, so this may download all ${thousands(keys)} ${query.resource}${where}, about ${roughBytes(bytes)}.`;
   }
 
   if (isFiltered) {

@@ -24,7 +24,7 @@ it('measures a search first, even with a limit, and holds only one reply to the 
 
   const measure = await client.request('etcdList/measure', search);
   expect(measure.budget).toBe(-1);
-  expect(readsAll(search, measure)).toContain('downloads up to 30 whole pods');
+  expect(readsAll(search, measure)).toContain('may download all 30 pods');
   const inOneReply = await client.request('etcdList/measure', { ...search, limit: '' });
   expect(inOneReply.budget).toBeGreaterThan(0);
 });

@@ -60,6 +60,10 @@ function laneUntilWorkedOut(run: Run, state: CostPlan['state']): Lane {
   if (run.isWorkingOut) return missingLane('running');
 
   const { why, message } = wholeEtcdCost(run)?.lists.find((list) => list.why) ?? {};
+
+  // A search with a limit chooses its own pages, so running it again would not show its keys.
+  const isServedSearch = run.served && Boolean(run.query.contains) && state === 'done';
+  if (why === undefined && isServedSearch) return { is: 'unknown', why: 'notCounted' };
   if (why === undefined) return missingLane(state);
   return { is: 'unknown', why, ...(message !== undefined && { message }) };
 }
