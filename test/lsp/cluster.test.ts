@@ -596,6 +596,9 @@ describe('"Check selectors in cluster"', () => {
     const { client, requests } = await editor([namespace('shop'), ...many]);
     expect(await client.request('etcdList/checkCluster', all)).toEqual({ toRead: 10_001 });
     expect(requests.filter(({ url }) => /limit=\d\d/.test(url ?? ''))).toEqual([]);
+
+    const confirmed = await client.request('etcdList/checkCluster', { ...all, isConfirmed: true });
+    expect(confirmed).toMatchObject({ objects: 10_001 });
   });
 
   it('fails if it may read nothing', async () => {
