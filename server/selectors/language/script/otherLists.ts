@@ -22,7 +22,7 @@ const TYPE_WITHOUT_NAME = /^(?:edit|rollout \w+) [a-z.,]+$/;
 
 /** kubectl's own commands, and those of oc that list nothing. Any other is a plugin. */
 const KNOWN_VERB =
-  /^(?:annotate|api-resources|api-versions|apply|attach|auth|autoscale|certificate|completion|config|cordon|cp|create|debug|delete|diff|edit|exec|explain|expose|help|kustomize|label|login|logout|logs|options|patch|plugin|port-forward|project|proxy|replace|rollout|rsh|run|scale|set|taint|uncordon|version|wait|whoami)$/;
+  /^(?:annotate|api-resources|api-versions|apply|attach|auth|autoscale|certificate|cluster-info|completion|config|cordon|cp|create|debug|delete|diff|drain|edit|exec|explain|expose|help|kustomize|label|login|logout|logs|options|patch|plugin|port-forward|project|proxy|replace|rollout|rsh|run|scale|set|taint|top|uncordon|version|wait|whoami)$/;
 
 export const isKnownVerb = (verb: string): boolean => KNOWN_VERB.test(verb);
 

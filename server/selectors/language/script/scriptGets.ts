@@ -84,7 +84,9 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
     const call = wrappers.callIn(command);
     if (call !== undefined) {
       const list = findWrappedList(call);
-      if (list) otherLists.push({ line: lineOf(call.callee.span.start), ...list });
+      if (list === undefined) continue;
+
+      otherLists.push({ line: lineOf(call.callee.span.start), ...list });
       for (const word of words) verbs.add(word.span.start);
       continue;
     }
@@ -147,9 +149,9 @@ function findUnknownCommand(
   if (!isRun || operands.length === 0) return undefined;
   if (verb === undefined) return { whyNot: 'its command is a variable' };
 
-  return isKnownVerb(verb)
-    ? undefined
-    : { whyNot: 'its command may be a plugin, whose requests we do not know' };
+  // `kubectl = …` is an assignment in another language.
+  if (isKnownVerb(verb) || !/^\w/.test(verb)) return undefined;
+  return { whyNot: 'its command may be a plugin, whose requests we do not know' };
 }
 
 const PASSES_WORDS = /(?:^|\/)(?:xargs|parallel)$/;

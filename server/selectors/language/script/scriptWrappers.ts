@@ -1,7 +1,13 @@
 /** Finds the functions and arrays through which a script runs kubectl. We name their calls, and do not price them. */
 import type { ShellWord } from '#common/shell/words';
 import { kubectlIndex } from '../shell/kubectlSelectors';
-import { commandWords, findOtherList, ownArguments, type OtherList } from './otherLists';
+import {
+  commandWords,
+  findOtherList,
+  isKnownVerb,
+  ownArguments,
+  type OtherList,
+} from './otherLists';
 import { textOf, type ScriptCommand } from './scriptCommands';
 
 interface Wrapper {
@@ -20,8 +26,8 @@ const ARRAY_START = /(\w+)\+?=\([\s\\]*$/;
 const MAX_ARRAY_START = 100;
 const ARRAY_USE = /^"?\$\{(\w+)\[[@*]\]\}"?$/;
 const ALL_ARGUMENTS = /\$\{?[@*]/;
-/** After these words, a function's name is no call. */
-const NAMES_ONLY = /^(?:echo|printf|export|function|unset|declare|type)$/;
+/** After these words, the name of a function or array is no call. */
+const NAMES_ONLY = /^(?:echo|printf|export|function|unset|declare|type|for)$/;
 /** How many wrappers may call each other, if each is defined below its caller. */
 const MAX_DEPTH = 3;
 
@@ -48,7 +54,10 @@ export class Wrappers {
 
   /** The call of a wrapper in a command, with all arguments that kubectl may get. */
   callIn({ words, inFunction }: ScriptCommand): WrapperCall | undefined {
-    for (const [at, callee] of words.entries()) {
+    // In `kubectl get deploy`, the resource is no call of a function `deploy`.
+    const kubectl = kubectlIndex(words);
+    const candidates = kubectl < 0 ? words : words.slice(0, kubectl + 1);
+    for (const [at, callee] of candidates.entries()) {
       if (NAMES_ONLY.test(textOf(callee))) return undefined;
 
       const written = this.written(callee);
@@ -98,11 +107,13 @@ export class Wrappers {
 export function findWrappedList({ title, words }: Wrapper): OtherList | undefined {
   // A function may take an argument of its own before the verb, such as a namespace.
   const operands = commandWords(words);
-  const verb = operands.find((word) => /^(?:get|events|describe)$/.test(word));
+  const reading = operands.find((word) => /^(?:get|events|describe)$/.test(word));
+  const verb = reading ?? operands.find(isKnownVerb);
   const fromVerb = verb ? words.slice(words.map(textOf).indexOf(verb)) : words;
-  const other = findOtherList(fromVerb);
+  const other = findOtherList(fromVerb) ?? findOtherList(words);
   if (other?.listsEvents) return other;
 
-  const mayList = verb !== undefined || other !== undefined || operands.length === 0;
+  // Without a known verb, the command is a variable or a plugin.
+  const mayList = reading !== undefined || other !== undefined || verb === undefined;
   return mayList ? { whyNot: `it runs kubectl through ${title}` } : undefined;
 }

@@ -176,6 +176,8 @@ describe('a list without a price', () => {
     'kubectl rollout restart deploy web',
     'cp kubectl "$dir"',
     'command kubectl',
+    'kubectl = find("kubectl")',
+    'tools=(jq kubectl); for tool in "${tools[@]}"; do type "$tool"; done',
   ])('is not seen in %s', (line) => expect(named(line)).toEqual([]));
 
   it.each([
@@ -185,6 +187,9 @@ describe('a list without a price', () => {
     ['kg() { kubectl get "$@"; }', 'kg pods -A', 'function kg'],
     ['kc() { kubectl "$@"; }', 'kc logs -l a=b', 'function kc'],
     ['kc() { kubectl "$@"; }', 'kc $command', 'function kc'],
+    ['kc() { kubectl "$@"; }', 'kc tree deploy web', 'function kc'],
+    ['kc() { kubectl -n "$1" "${@:2}"; }', 'kc dock top pods', 'function kc'],
+    ['kc() { kubectl -n "$1" "${@:2}"; }', 'kc dock exec deploy/web -- date', 'function kc'],
     ['kubectl() { command kubectl -n dock "$@"; }', 'kubectl get pods', 'function kubectl'],
     ['KC=(kubectl -n dock)', '"${KC[@]}" get events', 'array KC'],
     ['list=(kubectl get pods); list+=(-A)', '${list[*]}', 'array list'],
@@ -200,6 +205,16 @@ describe('a list without a price', () => {
   it('is a mention if it is in a text that may be run later', () => {
     const { mentions } = readScript('later+=("kubectl delete jobs -l a=b")', 'shellscript');
     expect(mentions).toMatchObject([{ line: 1 }]);
+  });
+
+  it('is a mention if a function hands it to a container', () => {
+    const script = 'kc() { kubectl "$@"; }\nkc exec web -- kubectl get pods';
+    expect(readScript(script, 'shellscript').mentions).toMatchObject([{ line: 2 }]);
+  });
+
+  it('is not a get whose resource has the name of a function', () => {
+    const script = 'deploy() { kubectl apply "$@"; }\nkubectl get deploy -n dock';
+    expect(queries(script)).toEqual(['deploy --namespace=dock']);
   });
 
   it('is named for a function that calls a later one', () => {
