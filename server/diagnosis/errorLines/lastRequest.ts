@@ -17,14 +17,19 @@ interface LoggedPath extends NamedRequest {
   readonly isPartial: boolean;
 }
 
-/** A line that programs have, and logs do not. A program may add a limit or a selector to a path elsewhere. */
+/** How a line of source code begins. A shell script's lines do not count, since its commands have whole URLs. */
 const SOURCE_LINE =
-  /^(?:#!|import [\w({"*]|from [\w.]+ import |package [\w.]+;?$|(?:def|func|function|fn) \w+\(|(?:const|let|var) \w+ = )/m;
+  /^(?:#!(?!.*sh\b)|import [\w({"*]|from [\w.]+ import |package [\w.]+;?$|(?:def|func|fn) \w+\(|function \w+\([^)]|(?:const|let|var) \w+ = )/m;
+/** A time or a level. Behind it, a log may have anything, such as a function's call. */
+const LOG_MARK =
+  /\b\d\d:\d\d:\d\d|T\d\d:\d\d|^\[?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)\b(?! ?=)/m;
+
+/** Whether a text is a program, which may add a limit or a selector far from a path. */
+export const isSourceCode = (text: string): boolean =>
+  SOURCE_LINE.test(text) && !LOG_MARK.test(text);
 
 /** The last request of a text that reads objects. A request without a method counts as a GET. */
 export function findLastRequest(text: string): LastRequest | undefined {
-  if (SOURCE_LINE.test(text)) return undefined;
-
   const lines = [...readEntries(text)].flatMap((entry) => entry.lines);
   const requests = lines.flatMap((line) => requestOfLine(unescapeQuotes(line)) ?? []);
   const last = requests.findLast(readsObjects);
@@ -66,7 +71,8 @@ function requestOfLine(line: string): LoggedPath | undefined {
 
   const verb = WRITING.test(before) ? 'write' : request.verb;
   const after = line.slice(start + request.uri.length);
-  return { ...request, verb, isPartial: IN_CODE.test(before) || isPartial(request.uri, after) };
+  const isCode = IN_CODE.test(before) && !LOG_MARK.test(before);
+  return { ...request, verb, isPartial: isCode || isPartial(request.uri, after) };
 }
 
 /** Such as `/:name`, `=%d` or `=${name}`, in source code or in a route. */

@@ -298,11 +298,31 @@ describe('explain SCRIPT', () => {
     ['count.py', 'get("https://h/api/v1/pods", {"limit": 3})'],
     ['count.txt', 'page = get("/api/v1/pods", {"limit": 3})'],
     ['count', 'from kube import get\nget(\n    "/api/v1/pods",\n    {"limit": 3})'],
+    ['paste', 'import requests\nurl = "/api/v1/pods"\nrequests.get(url, {"limit": 3})'],
   ])('refuses the source code in %s', async (name, code) => {
     expect(await runCommand(['explain', fileOf(name, [code])])).toMatchObject({
       code: 2,
       stdout: '',
     });
+  });
+
+  it.each([
+    ['a log that says import', 'import started\n10:00:01 fetching /api/v1/pods?limit=7'],
+    ['a log of a call', '2026-03-01T10:00:01Z call_api(GET, "/api/v1/pods?limit=7") took 3s'],
+    ['a log without times', 'ERROR ApiError("/api/v1/pods?limit=7")'],
+    ['a shell script', '#!/bin/sh\nwget -qO- https://api.invalid/api/v1/pods?limit=7'],
+    ['a shell function', 'function pods() {\n  curl https://api.invalid/api/v1/pods?limit=7\n}'],
+    ['a command above a program', 'kubectl get --raw /api/v1/pods?limit=7\n\nimport json'],
+  ])('does not take %s for source code', async (_, input) => {
+    const { code, stdout } = await runCommand(['explain', '-'], { input });
+    expect(code).toBe(0);
+    expect(stdout).toContain('LIST pods in all namespaces, limit 7');
+  });
+
+  it('names the describe of a runbook that has no get', async () => {
+    const runbook = fileOf('nodes.md', ['# Nodes', '', '```sh', 'kubectl describe nodes', '```']);
+    const { stdout } = await runCommand(['explain', runbook]);
+    expect(stdout).toContain('Line 4: not priced. kubectl describe can list Events');
   });
 
   const waysOf = async (line: string): Promise<string[]> => {
