@@ -296,7 +296,8 @@ describe('figures with marks around them', () => {
   });
 
   it('still name the largest resource below a title', async () => {
-    expect(await explain(`Our counts today\n${others}`)).toMatch(/^The resource pods has the most/);
+    const text = `Our counts today\n${stored('nests', '90000')}\n${others}`;
+    expect(await explain(text)).toMatch(/^The resource nests has the most/);
   });
 
   it('name no busiest request if a line is skipped', async () => {

@@ -56,6 +56,11 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: "The lines that lead a script's table. Each entry has its line, loop, way and server, and MCP has the costliest first.",
   },
   {
+    text: /^No price, so not compared: lines? /,
+    from: BOTH,
+    why: "It limits the headline of a script's table. Each of these lines has an entry that says why it has no price.",
+  },
+  {
     text: /^\S+: .* has a finding$/,
     from: ['MCP'],
     why: 'It only points to one of the findings.',
