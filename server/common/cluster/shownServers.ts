@@ -8,7 +8,7 @@ export interface Shown {
   readonly latest?: PageServer | undefined;
   /** The list's own first page, if it has a token or an exact revision. */
   readonly pinned?: PageServer | undefined;
-  /** A list that accepts any recent revision. Only without a watch cache does etcd serve it. */
+  /** A list that accepts any recent revision. Since 1.31, etcd serves it only if there is no watch cache. */
   readonly any?: PageServer | undefined;
   /** The pages from the second on. The last entry also holds for all pages after it. */
   readonly laterPages?: readonly PageServer[] | undefined;

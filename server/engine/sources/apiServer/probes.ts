@@ -11,6 +11,9 @@ import { nearestVersion } from '#engine/store/cache/versions/version';
  */
 export const PROBE = { labelSelector: '!etcd-list.invalid/probe' } as const;
 
+/** How long an answer waits for all our requests for one row, which only add a remark to it. */
+export const OWN_REQUESTS_MS = 5000;
+
 /** Any watch cache serves this, and unlike `resourceVersion=0`, it keeps to the limit. */
 export const ANY_REVISION = { resourceVersion: '1', resourceVersionMatch: 'NotOlderThan' } as const;
 

@@ -1,11 +1,12 @@
 /** Who served a list, read from its continue tokens. Real servers judge it in `test/costs`. */
 import { Readable } from 'node:stream';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '#common/time/clock';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
 import { runList } from '#engine/lists/run';
 import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 import { ClusterError } from '#engine/sources/apiServer/client/errors';
+import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
 import { markOf, whoServed } from '#engine/store/tokens/whoServed';
 import { findBasis } from '#explain/answer/basis';
 import { explain } from '#explain/answer/explain';
@@ -27,7 +28,7 @@ const tokenAt = (start: string, rv = 7): string =>
   Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv, start })).toString('base64url');
 
 /** Whether the watch cache serves a request. `n` counts the lists from 0. */
-type IsCached = (query: URLSearchParams, n: number) => boolean;
+type IsCached = (query: URLSearchParams, n: number, signal?: AbortSignal) => boolean;
 
 const isPinned = (query: URLSearchParams): boolean =>
   query.has('continue') || query.get('resourceVersionMatch') === 'Exact';
@@ -62,11 +63,11 @@ const options = { signal: new AbortController().signal, notice: () => undefined 
 
 async function serve(isCached: IsCached, version = 'v1.34.3', given: Evidence[] = []) {
   const sent: URLSearchParams[] = [];
-  const get = (path: string) => {
+  const get = (path: string, { signal }: GetOptions = {}) => {
     if (path === '/version') return Readable.from([JSON.stringify({ gitVersion: version })]);
 
     const query = new URL(path, 'https://server').searchParams;
-    const reply = page(query, isCached(query, sent.push(query) - 1));
+    const reply = page(query, isCached(query, sent.push(query) - 1, signal));
     return Readable.from([JSON.stringify(reply)]);
   };
   const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
@@ -98,6 +99,7 @@ async function serve(isCached: IsCached, version = 'v1.34.3', given: Evidence[] 
     const lanes = lanesOfServedRun(list, facts, { total, lists: [{ ...total, workedOut }] });
     const [yours] = laneLabels({ ran: 'yours', state: 'done', got: {}, ...lanes });
     return {
+      whyEtcd: lanes.yours?.whyEtcd,
       shows: `${yours?.keys}, ${yours?.details.at(-1)}`,
       scanned: yours?.work.figure,
       servers: pages.map(({ servedBy }) => servedBy),
@@ -173,6 +175,14 @@ describe('a run', () => {
     expect(await run({ limit: 60n })).toMatchObject({ shows: '40 keys, worked out', probes: 0 });
   });
 
+  it('does not deny the cache of 1.30, which leaves each list with a limit to etcd', async () => {
+    const recent = { resourceVersion: '1', resourceVersionMatch: 'NotOlderThan', toEnd: false };
+    const whyEtcd = async (version: string) =>
+      (await (await serve(NO_CACHE, version)).run(recent)).whyEtcd;
+    expect(await whyEtcd('v1.30.2')).toBeUndefined();
+    expect(await whyEtcd('v1.31.4')).toBe('noCache');
+  });
+
   it('takes no token of 1.38 for one of etcd', async () => {
     expect(await (await serve(NO_CACHE, 'v1.38.0')).run()).toMatchObject({
       shows: '0 keys, by default',
@@ -228,6 +238,31 @@ describe('explain', () => {
     const { explained, probes } = await serve(isCached);
     expect((await explained()).answer).toMatch(answer);
     expect(probes()).toHaveLength(probeCount);
+  });
+
+  it.each([0, 1])('keeps its sample, and names no cause, if probe %i fails', async (failing) => {
+    let probed = 0;
+    const { explained } = await serve((query, n) => {
+      if (query.get('labelSelector') !== PROBE) return OLD_ETCD(query, n);
+      if (probed === failing) throw new ClusterError('too many requests');
+
+      probed += 1;
+      return OLD_ETCD(query, n);
+    });
+    expect((await explained()).answer).toMatch(/read 100 keys.*may be off or still filling/);
+  });
+
+  it('does not wait for a probe that gets no answer', async () => {
+    const timeout = new AbortController();
+    const spy = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(timeout.signal);
+    onTestFinished(() => spy.mockRestore());
+    const { explained } = await serve((query, _, signal) => {
+      if (query.get('labelSelector') === PROBE) timeout.abort();
+      signal?.throwIfAborted();
+      return false;
+    });
+    expect((await explained()).answer).toMatch(/read 100 keys.*may be off or still filling/);
+    expect(spy).toHaveBeenLastCalledWith(5000);
   });
 
   it('knows that a cache in use serves version 0 too', async () => {
