@@ -5,7 +5,7 @@ import { onlyKnown, plus, times } from './figures';
 import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { knownWork, resourceKeysOf, type KnownWork } from './knownWork';
-import type { CostFigures, KnownObjects, RequestCost, SentCost } from './model';
+import type { CostFigures, KnownObjects, OtherCase, RequestCost, SentCost } from './model';
 import { hidesOptions, requestKind, planRequest, type CostedPlan, type Plans } from './plan';
 import { describeCosts, describeUnknownCosts } from './rules';
 import { estimateSeats, type SeatInputs } from './seats';
@@ -22,6 +22,19 @@ export function estimateCost(
 ): RequestCost {
   const plan = planKnownPages(asked, facts, known)?.likely;
   return plan ? price(plan, known) : { kind: requestKind(asked), ...REFUSED };
+}
+
+/** Prices the less likely case, if a snapshot in the cache decides who serves a request. */
+export function estimateOtherCase(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  known: KnownObjects,
+): OtherCase | undefined {
+  const { otherwise, when = '' } = planKnownPages(asked, facts, known) ?? {};
+  if (otherwise === undefined) return undefined;
+
+  const { bytesPerKey: _, ...cost } = price(otherwise, known);
+  return { when, cost };
 }
 
 /** The plans of a request, without later pages if it is known to have none. Undefined for a refused request. */
@@ -43,7 +56,8 @@ export function planKnownPages(
     laterWay: plan.way === 'watchCache' ? undefined : plan.way,
   });
   const differs = otherwise !== undefined && otherwise.way !== likely.way;
-  return { likely: firstOnly(likely), ...(differs && { otherwise: firstOnly(otherwise) }) };
+  if (!differs) return { likely: firstOnly(likely) };
+  return { ...plans, likely: firstOnly(likely), otherwise: firstOnly(otherwise) };
 }
 
 /** Whether a list is known to end with its first response, so that it has no later page. */

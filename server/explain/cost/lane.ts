@@ -17,7 +17,8 @@ import type { ServerFacts } from '#explain/facts/serverFacts';
 import { isVersionKnown, versionCases } from '#explain/facts/versionCases';
 import { capabilitiesOf } from '#engine/store/cache/versions/capabilities';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
-import { estimateCost, planKnownPages } from './estimateCost';
+import { byRulesAlone } from '#explain/ways/shownServer';
+import { estimateCost, estimateOtherCase, planKnownPages } from './estimateCost';
 import { widened } from './figures';
 import { knownWork } from './knownWork';
 import type { CostWithLane, KnownObjects } from './model';
@@ -44,7 +45,16 @@ export function estimateWithLane(
   facts: ServerFacts,
   known: KnownObjects = {},
 ): CostWithLane {
-  return { ...estimateCost(asked, facts, known), lane: estimateLane(asked, facts, { known }) };
+  const lane = estimateLane(asked, facts, { known });
+  const cost = { ...estimateCost(asked, facts, known), lane };
+  if (lane.is !== 'eitherOr') return cost;
+
+  // An older version reads pages where a newer one streams, and a page is the larger reply.
+  const fromEtcd = lane.on === 'version' ? ({ ...asked, stream: 'off' } as const) : asked;
+  const uncached = { ...byRulesAlone(facts), watchCache: false };
+  const largestEtcdReply = estimateCost(fromEtcd, uncached, known).largestReply;
+  const otherwise = estimateOtherCase(asked, facts, known);
+  return { ...cost, forJson: { otherwise, largestEtcdReply } };
 }
 
 /** Prices a request by the rules of the server's version. If that is unknown, a list gets a case for each. */

@@ -89,9 +89,21 @@ export interface RequestCost extends CostFigures {
   readonly bytesPerKey?: Figure;
 }
 
+export interface OtherCase {
+  /** A clause that follows "if". */
+  readonly when: string;
+  readonly cost: RequestCost;
+}
+
 export interface CostWithLane extends RequestCost {
   /** Who serves the request and what it reads, in every case. `way`, `etcd` and `scanned` are of one. */
   readonly lane: Lane;
+  /** What only JSON shows of a lane with several cases. */
+  readonly forJson?: {
+    readonly otherwise: OtherCase | undefined;
+    /** The largest reply if etcd serves every page. */
+    readonly largestEtcdReply: Figure | undefined;
+  };
 }
 
 export interface CheaperWay {

@@ -54,6 +54,8 @@ export interface Plans {
   readonly likely: CostedPlan;
   /** The plan if the cache has no snapshot of the revision, or has one against our expectation. */
   readonly otherwise?: CostedPlan;
+  /** When `otherwise` applies: a clause that follows "if". */
+  readonly when?: string;
 }
 
 /** Upstream: `deleteCollectionPageSize` of the registry, `defaultWatcherMaxLimit` of the etcd store. */
@@ -190,7 +192,7 @@ function withSnapshotDoubt(likely: CostedPlan, firstPage: Trail, laterPages?: Tr
     way: firstPageBranch ? otherWay : likely.way,
     laterWay: laterPagesBranch ? otherWay : likely.laterWay,
   };
-  return { likely, otherwise: plan };
+  return { likely, otherwise: plan, when: branch.when };
 }
 
 /** The limit that the server applies; 0 for none. The watch cache ignores the limit of some lists. */

@@ -109,6 +109,8 @@ export const FIELDS = {
     'answers.origins.watchCache': 'kind name',
     'answers.origins.etcdVersion': 'kind name',
     ...costAt('answers.cost'),
+    'answers.cost.otherwise': 'when cost',
+    ...costAt('answers.cost.otherwise.cost'),
     'answers.costLines': 'payer text isImplied',
     'answers.informer': INFORMER,
     'answers.cheaper': 'name title saves changes format informer',
