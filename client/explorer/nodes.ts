@@ -36,6 +36,7 @@ export interface StoredNode {
   /** Undefined until it was estimated. */
   bytes?: number;
   readonly namespaced: boolean;
+  readonly isUncached?: true;
   /** A role names it, and the levels above it have no rows. */
   readonly isGrant?: true;
 }
@@ -241,9 +242,6 @@ export function keyNodes(level: KeyLevel, isDamaged: boolean): ExplorerNode[] {
   return keysLeft === 0 ? nodes : [...nodes, { kind: 'message', text }];
 }
 
-/** Resources that API servers keep out of their watch caches by default. */
-const WITHOUT_CACHE: ReadonlySet<string> = new Set(['events', 'events.events.k8s.io']);
-
 /**
  * The texts of a side bar row for a resource, namespace, prefix or key. The group comes last, so that
  * a narrow view cuts it and not the figures.
@@ -261,7 +259,7 @@ export function storedTexts(node: StoredNode): { label: string; description: str
     return { label: plainText(namespace), description: figures.join(' · ') };
   }
 
-  if (WITHOUT_CACHE.has(resource)) figures.push('no watch cache');
+  if (node.isUncached) figures.push('no watch cache');
   const [, name = resource, group] = /^([^./]+)\.(.+)$/.exec(resource) ?? [];
   if (group !== undefined) figures.push(plainText(group));
   return { label: plainText(name), description: figures.join(' · ') };

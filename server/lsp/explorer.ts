@@ -6,24 +6,29 @@ import { prefixEnd, utf8, nextKey } from '#common/cluster/bytes';
 import { cellText } from '#common/text/escape';
 import { countNamespaces } from '#engine/sources/usage/namespaces';
 import { sampleSize } from '#engine/sources/usage/sampleSize';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
+import { nearestVersion } from '#engine/store/cache/versions/version';
 import type { StoredResource } from '#protocol/messages/explorer';
+import type { OpenConnection } from './connections/openConnection';
 import { unlessAborted } from './failures';
 import { withPartialResults } from './partialResults';
 import type { Router } from './router';
 import type { Notify } from './services';
 
 export function registerExplorer(router: Router, notify: Notify): void {
-  const send = (soFar: StoredResource[]): void => notify('etcdList/storedSoFar', soFar);
-
   // Without resources the tree asks for the first level of keys, which explains a refusal.
-  router.handle('etcdList/storedResources', (_, { signal, connection: { automatic, scraped } }) =>
-    withPartialResults(send, (onPartial) =>
+  router.handle('etcdList/storedResources', async (_, { signal, connection }) => {
+    const { automatic, scraped } = connection;
+    const send = (soFar: StoredResource[]): void =>
+      notify('etcdList/storedSoFar', markUncached(soFar, connection));
+    const stored = await withPartialResults(send, (onPartial) =>
       automatic.resources(signal, {
         onPartial,
         scraped: scraped && unlessAborted(scraped, signal),
       }),
-    ).catch(noneIfDenied),
-  );
+    ).catch(noneIfDenied);
+    return markUncached(stored, connection);
+  });
   router.handle('etcdList/storedNamespaces', async ({ prefix }, { signal, connection }) => {
     const { reader } = connection.requireEtcd('keys');
     const { namespaces, truncated } = await countNamespaces(reader, utf8(prefix), signal);
@@ -47,4 +52,14 @@ export function registerExplorer(router: Router, notify: Notify): void {
     const end = prefix.endsWith('/') ? prefixEnd(start) : nextKey(start);
     return sampleSize({ etcd, start, end, signal });
   });
+}
+
+function markUncached(
+  stored: readonly StoredResource[],
+  { serverDescription }: OpenConnection,
+): StoredResource[] {
+  const version = nearestVersion(serverDescription.version ?? '');
+  return stored.map((each) =>
+    isCachedByDefault(each.resource, version) ? each : { ...each, isUncached: true },
+  );
 }

@@ -9,6 +9,7 @@ import { LEASES, type Traffic } from '#diagnosis/questions/model';
 import { realChangesText } from '#diagnosis/questions/realChangesText';
 import { countOf, isMostOf, meanMs } from '#diagnosis/questions/rows';
 import { CALM_MS, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { listWork } from './listWork';
 import type { DescribedFinding, ServerGroup } from './model';
@@ -157,7 +158,7 @@ export function describeWaste(load: ResourceLoad, group: ServerGroup): Described
       `${keysText(row)} read for ${thousands(returned)} returned`,
       ...(kind === 'spiral' ? [ETCD_VERDICTS.spiral] : []),
     ],
-    nextStep: bypassStep(clients),
+    nextStep: bypassStep(clients, group.facts),
     kind,
     sentence: `Lists of ${row.resource} fetched ${keysText(row)} from etcd to return ${thousands(returned)}: ${cause}.`,
     advice: [bypassAdvice(clients, load, group.facts), ...etcdVerdictText(clients).advice.slice(1)],
@@ -168,9 +169,8 @@ const keysText = ({ fetched = 0, isFetchedEstimated }: ResourceCosts): string =>
   `${isFetchedEstimated ? 'about ' : ''}${counted(fetched, 'key')}`;
 
 /** The next step for a client whose lists bypass the watch cache. */
-function bypassStep({ resource, hasNamespace }: EtcdLists): string {
-  const isEvents = /^events(?:\.|$)/.test(resource);
-  if (!isEvents) {
+function bypassStep({ resource, hasNamespace }: EtcdLists, { version }: ServerFacts): string {
+  if (isCachedByDefault(resource, version)) {
     return 'Use an informer, or list with resourceVersion=0 if slightly stale data will do.';
   }
 
@@ -192,7 +192,7 @@ const UNUSUAL_LISTS =
 /** Advice for lists that bypass the watch cache. Names the cause where the server's version explains it. */
 function bypassAdvice(clients: EtcdLists, load: ResourceLoad, facts: ServerFacts): string {
   const reads = uncachedReads(load, facts);
-  if (reads === undefined) return cacheAdvice(clients);
+  if (reads === undefined) return cacheAdvice({ ...clients, version: facts.version });
   if (reads === 'none') return UNUSUAL_LISTS;
   return `On this server, ${UNCACHED[reads]} reads etcd. With resourceVersion=0 none does, but the result may be stale and comes in one response.`;
 }
@@ -203,7 +203,7 @@ function etcdLoad(clients: EtcdLists, load: ResourceLoad, group: ServerGroup): D
   const size = fetchedBytes === undefined ? '' : ` (about ${roughBytes(fetchedBytes)})`;
   return {
     figures: [`${keysText(row)} read from etcd`],
-    nextStep: bypassStep(clients),
+    nextStep: bypassStep(clients, group.facts),
     kind: 'etcdLoad',
     sentence: `Lists of ${row.resource} fetched ${keysText(row)}${size} from etcd.`,
     advice: [bypassAdvice(clients, load, group.facts)],

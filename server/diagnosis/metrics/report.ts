@@ -204,12 +204,12 @@ function baselineOf(newer: readonly Scrape[], older: readonly Scrape[]): readonl
 }
 
 function etcdRows(groups: readonly ServerGroup[]): EtcdRow[] {
-  const found = groups.flatMap(({ server, loads }) =>
-    loads.flatMap(({ etcd, own }) => (etcd === undefined ? [] : [{ ...etcd, own, server }])),
+  const found = groups.flatMap(({ server, loads, facts }) =>
+    loads.flatMap(({ etcd, own }) => (etcd === undefined ? [] : [{ ...etcd, own, server, facts }])),
   );
   const costsOf = costsAmong(found.map(({ all }) => all));
   const clientCostsOf = costsAmong(found.map(({ clients }) => clients));
-  return found.map(({ all, clients, own, server }) => {
+  return found.map(({ all, clients, own, server, facts }) => {
     const { isExpensive } = clientCostsOf(clients);
     return {
       ...all,
@@ -217,7 +217,7 @@ function etcdRows(groups: readonly ServerGroup[]): EtcdRow[] {
       clients,
       cacheChecks: own.checks,
       costs: { ...costsOf(all), isExpensive },
-      ...judgeEtcdLists(clients, own, isExpensive),
+      ...judgeEtcdLists({ ...clients, version: facts.version }, own, isExpensive),
     };
   });
 }

@@ -1,6 +1,7 @@
 /** Asks the cost model about typical reads of a whole resource, since metrics show no request. */
 import type { ServerScrape } from '#engine/scrape/model';
 import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
 import { estimateCost } from '#explain/cost/estimateCost';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
@@ -39,7 +40,8 @@ export type UncachedReads = 'lists' | 'pagedLists' | 'laterPages' | 'none';
 
 /** Which ordinary lists of a cached resource read etcd; undefined for Events or an unknown version. */
 export function uncachedReads(load: ResourceLoad, facts: ServerFacts): UncachedReads | undefined {
-  if (facts.origins.version.kind === 'assumed' || load.resource === 'events') return undefined;
+  const isCached = isCachedByDefault(load.resource, facts.version);
+  if (facts.origins.version.kind === 'assumed' || !isCached) return undefined;
 
   const list = listAll(load.resource);
   const whole = estimateCost(list, facts).way;

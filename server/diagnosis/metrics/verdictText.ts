@@ -5,6 +5,8 @@ import { findResource } from '#engine/kube/resources/resources';
 import type { ServerOwnReads } from '#engine/scrape/ownReads';
 import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
 import { pluralOfPrefix } from '#engine/scrape/resourceNames';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
+import type { KubernetesVersion } from '#engine/store/cache/versions/version';
 import {
   cacheVerdict,
   etcdListVerdict,
@@ -39,9 +41,14 @@ export interface VerdictText {
   readonly advice: readonly string[];
 }
 
+/** A resource's lists, and the version of their server if we know it. */
+export interface JudgedLists extends EtcdLists {
+  readonly version?: KubernetesVersion;
+}
+
 /** Judges what clients read from etcd, and names the server's own reads. */
 export function judgeEtcdLists(
-  clients: EtcdLists,
+  clients: JudgedLists,
   own: ServerOwnReads,
   isExpensive = false,
 ): { readonly verdict: EtcdListVerdict; readonly words: VerdictText } {
@@ -58,7 +65,7 @@ export function judgeEtcdLists(
   return { verdict: etcdListVerdict(clients), words: { ...words, meaning } };
 }
 
-export function etcdVerdictText(of: EtcdLists, isExpensive = false): VerdictText {
+export function etcdVerdictText(of: JudgedLists, isExpensive = false): VerdictText {
   const verdict = etcdListVerdict(of);
 
   // For wasteful lists, describe the waste rather than the cost.
@@ -130,7 +137,7 @@ function decodeText({ decodeErrors = 0 }: EtcdLists): string {
   return decodeErrors > 0 ? `${figureText(decodeErrors)} objects could not be decoded.` : '';
 }
 
-function adviceOf(verdict: EtcdListVerdict, of: EtcdLists): string[] {
+function adviceOf(verdict: EtcdListVerdict, of: JudgedLists): string[] {
   if (!isWasteful(verdict)) return [];
 
   return [
@@ -141,8 +148,8 @@ function adviceOf(verdict: EtcdListVerdict, of: EtcdLists): string[] {
 }
 
 /** Advice for lists that read etcd instead of the watch cache. Only events have no watch cache by default (rule C1). */
-export function cacheAdvice({ resource, hasNamespace }: EtcdLists): string {
-  if (resource === 'events' || resource.startsWith('events.')) {
+export function cacheAdvice({ resource, hasNamespace, version }: JudgedLists): string {
+  if (!isCachedByDefault(resource, version)) {
     return `Events have no watch cache by default, so every list reads etcd. ${hasNamespace ? 'Watch' : 'List one namespace, or watch'} instead of listing again.`;
   }
 

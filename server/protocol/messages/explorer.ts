@@ -12,6 +12,8 @@ export interface StoredResource {
   /** An API server's estimate. For etcd, ask `etcdList/storedSize`. */
   readonly bytes?: number;
   readonly namespaced: boolean;
+  /** The API server keeps it out of its watch cache by default. */
+  readonly isUncached?: true;
   /** Set on the first resource if etcd has more prefixes than were read. */
   readonly cut?: PrefixCut;
   /** Set on the first resource if an API server's discovery failed for some groups. Untrusted text. */

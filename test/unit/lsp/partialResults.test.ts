@@ -37,8 +37,10 @@ it('sends nothing after the read has ended or failed', async () => {
 function sentDuring(method: string, source: object): unknown[][] {
   const { signal } = new AbortController();
   const current = {
+    source,
     automatic: source,
     closed: signal,
+    serverDescription: {},
     definitions: new Map(),
     discoveredResources: new Map(),
   };
@@ -59,6 +61,18 @@ it('sends the counts that the tree has so far', () => {
   };
   expect(sentDuring('etcdList/storedResources', { resources })).toEqual([
     ['etcdList/storedSoFar', [pods]],
+  ]);
+});
+
+it('marks the Events of the tree as uncached, and no other resource of that name', () => {
+  const events = { resource: 'events', prefix: '/registry/events/', namespaced: true };
+  const custom = { ...events, resource: 'events.birds.example' };
+  const resources = (_: unknown, { onPartial }: ResourceOptions): Promise<never> => {
+    onPartial?.([events, custom]);
+    return never();
+  };
+  expect(sentDuring('etcdList/storedResources', { resources })).toEqual([
+    ['etcdList/storedSoFar', [{ ...events, isUncached: true }, custom]],
   ]);
 });
 

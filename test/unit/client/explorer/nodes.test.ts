@@ -144,7 +144,8 @@ describe('resources', () => {
   it('show counts, then sizes', () => {
     const node: StoredNode = { kind: 'resource', namespace: '', ...pods };
     expect(storedTexts(node)).toEqual({ label: 'pods', description: '20,000' });
-    expect(storedTexts({ ...node, resource: 'events.events.k8s.io', bytes: 54_000_000 })).toEqual({
+    const events: StoredNode = { ...node, resource: 'events.events.k8s.io', isUncached: true };
+    expect(storedTexts({ ...events, bytes: 54_000_000 })).toEqual({
       label: 'events',
       description: '20,000 · ~54.0 MB · no watch cache · events.k8s.io',
     });

@@ -22,6 +22,15 @@ const reportText = (found: ReturnType<typeof report>): string =>
   printReport(describeMetrics(found, { isVerbose: true }));
 const DIALECTS: readonly Dialect[] = ['resource', 'group', 'storage'];
 
+it.each([
+  ['', 'Events have no watch cache'],
+  ['events.k8s.io', 'Events have no watch cache'],
+  ['birds.example', 'Find out why these lists bypass the watch cache'],
+])('knows whether the events of the group "%s" have a watch cache', (group, advice) => {
+  const { etcd } = report([read(textOf('group', [{ ...PODS, group, resource: 'events' }]))]);
+  expect(etcd[0]?.words.advice[0]).toContain(advice);
+});
+
 describe('the three label formats', () => {
   it.each(DIALECTS)('%s gives the same rows', (dialect) => {
     const { etcd, cache, servers } = report([read(textOf(dialect, [DEPLOYMENTS, PODS]))]);

@@ -1,5 +1,5 @@
 /** What one input reveals about an API server and its etcd. Unknown properties are absent. */
-import type { GroupResource } from '#common/cluster/groupResource';
+import { qualifiedName, type GroupResource } from '#common/cluster/groupResource';
 import type { Scrape } from '#engine/scrape/model';
 import type { StoredObjects } from '#engine/scrape/storedCounts';
 import { capabilitiesOf } from './capabilities';
@@ -48,9 +48,9 @@ export interface ServerDescription {
 
 /** Whether a resource has a watch cache by default, as all but Events do. Without a version, the oldest decides. */
 export function isCachedByDefault(
-  { group, resource }: GroupResource,
+  resource: GroupResource | string,
   version: KubernetesVersion = KUBERNETES_VERSIONS[0],
 ): boolean {
-  const name = group === '' ? resource : `${resource}.${group}`;
+  const name = typeof resource === 'string' ? resource : qualifiedName(resource);
   return !capabilitiesOf(version).uncachedResources.includes(name);
 }
