@@ -65,6 +65,7 @@ export function ProgramTable(props: ProgramsProps): VNode {
       rankedColumn={table.columns.findIndex(({ header }) => header === title)}
       firstRows={[MAX_PROGRAMS, MAX_REQUESTS, MAX_REQUESTS]}
       startsOpen={(row) => isMarked(row) || row.item?.notable === 'remark'}
+      keepsNote={({ item }) => item?.notable === 'remark' && item.request !== null}
       isMarked={isMarked}
       bar={(row) => (
         <div style={{ '--accent': `var(--${colorOf(row.item?.caller, colored)})` }}>

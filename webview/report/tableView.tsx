@@ -25,6 +25,8 @@ interface TableProps<Item> {
   readonly buttons?: (row: Row<Item>) => ComponentChildren;
   /** Highlights the rows of the selected finding. */
   readonly isMarked?: (row: Row<Item>) => boolean;
+  /** Shows the row's note even if the row is neither open nor focused. */
+  readonly keepsNote?: (row: Row<Item>) => boolean;
   /** Applies until the user opens or closes the row. */
   readonly startsOpen?: (row: Row<Item>) => boolean;
   /** Called for the open rows after each change, to read their children. */
@@ -183,7 +185,7 @@ export function TableView<Item>(props: TableProps<Item>): VNode | null {
             {!isMore && buttons?.(row)}
             {bar && <div class="bar-column">{!isMore && bar(row, parents)}</div>}
           </div>
-          {note !== '' && <p class="note">{note}</p>}
+          {note !== '' && <p class={props.keepsNote?.(row) ? 'note kept' : 'note'}>{note}</p>}
         </th>
         {columns.slice(1).map(({ header }, i) => {
           const cell = row.cells[i + 1];

@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { auditText } from '#cli/audit/auditText';
 import { cellText } from '#common/text/escape';
+import type { AuditProgram, AuditRow } from '#protocol/reports/audit';
 import type { AuditPageReport } from '#protocol/reports/auditPage';
 import { accessibilityFaults } from '../../e2e/support/axe';
 import {
@@ -92,6 +93,26 @@ describe.skipIf(noBrowser)('the audit page', () => {
 
   const openSaved = (report: AuditPageReport, title = 'Audit log') =>
     openSavedPage(browser, 'audit', { title, report }, report.headline);
+
+  it('shows a light program that scans most, and a remark, at 900 px', async () => {
+    const audit = finishedAudit();
+    const [crawler, victim, ...agents] = audit.programs;
+    const withRow = (program: AuditProgram, figures: Partial<AuditRow>): AuditProgram => ({
+      ...program,
+      rows: program.rows.map((row) => ({ ...row, ...figures })),
+    });
+    const last = [
+      withRow(agents[8]!, { scanned: 94_000 }),
+      withRow(agents[9]!, { remark: 'It cannot match.' }),
+    ];
+    const all = [crawler!, victim!, ...agents.slice(0, 8), ...last];
+    const { page } = await open(auditReport({ ...audit, programs: all }));
+    await page.setViewportSize({ width: 900, height: 900 });
+    const scanned = programRow(page, 'agent-8').locator('[data-title=Scanned]');
+    await expect.poll(() => scanned.isVisible()).toBe(true);
+    expect(await scanned.innerText()).toContain('94,000');
+    expect(await page.getByText(/^It cannot match/).isVisible()).toBe(true);
+  });
 
   it('folds the card of a victim whose cause has a card', async () => {
     const audit = finishedAudit();

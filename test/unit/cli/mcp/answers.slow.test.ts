@@ -87,6 +87,22 @@ it('audit gives the times of an episode only if it has several', () => {
   expect(answer).toHaveProperty('episodes', [{ rank: 1 }, repeated]);
 });
 
+it('audit names the lists that lead a column or have a remark, whoever sends them', () => {
+  const callers = [
+    { name: 'getter', rows: [{ verb: 'get', etcdKeys: 50 }] },
+    { name: 'small', rows: [{ verb: 'list', scanned: 5 }] },
+    { name: 'finder', rows: [{ verb: 'list', scanned: 9000 }] },
+    { name: 'reaper', rows: [{ verb: 'list', remark: 'It cannot match.' }] },
+  ];
+  const document = { total: {}, callers, episodes: [] };
+  expect(briefReport({ kind: 'audit', document } as unknown as CommandReport)).toMatchObject({
+    notableLists: [
+      { caller: 'finder', scanned: 9000 },
+      { caller: 'reaper', remark: 'It cannot match.' },
+    ],
+  });
+});
+
 it('explain offers a command that reads standard input for a long paste', async () => {
   const answer = await ask('explain', { query: `GET /api/v1/pods\n${'# note\n'.repeat(3000)}` });
   expect(answer['command']).toBe('etcd-list explain --output=json -');
