@@ -54,7 +54,10 @@ export function ProgramTable(props: ProgramsProps): VNode {
   };
 
   const routine = table.rows.filter(({ item }) => putsFindingsFirst && item?.isRoutine);
-  const rows = ranked(table.rows.filter((row) => !routine.includes(row)), MAX_PROGRAMS - routine.length);
+  const rows = ranked(
+    table.rows.filter((row) => !routine.includes(row)),
+    MAX_PROGRAMS - routine.length,
+  );
 
   // Behind the findings, the routine is the last row before "Show more".
   rows.splice(MAX_PROGRAMS - 1, 0, ...ranked(routine, 1));

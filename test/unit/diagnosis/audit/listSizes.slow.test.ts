@@ -1,5 +1,5 @@
 /** The figures and the remarks of logged lists, and which rows show at first. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
 import type { AuditReport, AuditRow } from '#protocol/reports/audit';
 import { auditRequestTable, programTable } from '#diagnosis/audit/auditTables';
@@ -113,6 +113,17 @@ describe('later pages', () => {
     expect(await laterPages(source(80))).toMatchObject({ sentBytes: null, scanned: null });
   });
 
+  it("count in the bytes of a finding's evidence, which is a lower limit if they are unknown", async () => {
+    const heavy = [
+      lists('pager', `${MILL}?limit=100`, { to: 600, every: 2, ms: 400 }),
+      lists('pager', `${MILL}?limit=100&continue=${TOKEN}`, { to: 600, every: 1, ms: 400 }),
+    ];
+    const evidenceWith = async (count: number): Promise<string | undefined> =>
+      (await reportOn(heavy, source(count))).findings[0]?.evidence.join();
+    expect(await evidenceWith(300)).toContain('about 180 MB sent');
+    expect(await evidenceWith(80)).toContain('at least 48 MB sent');
+  });
+
   it("make a program's sum an upper limit", async () => {
     const report = await reportOn(walk);
     const { columns, rows } = programTable(report);
@@ -136,6 +147,26 @@ describe('measuring', () => {
     expect(asked.map(({ namespace }) => namespace)).toEqual(
       [11, 10, 9, 8, 7, 6, 5, 4, 3, 2].map((n) => `n${n}`),
     );
+  });
+
+  it('gives the samples of lists that it spares to other lists', async () => {
+    const { asked, sample } = source();
+    const secrets = Array.from({ length: 10 }, (_, n) =>
+      lists(`helm-${n}`, `/api/v1/namespaces/n${n}/secrets`, { ms: 500 }),
+    );
+    const sparing = vi.fn((request: ExplainRequest) =>
+      request.resource === 'secrets' ? Promise.resolve('spared' as const) : sample(request),
+    );
+    await reportOn([...secrets, inNamespace(0)], { sample: sparing });
+    expect(asked).toMatchObject([{ resource: 'pods', namespace: 'n0' }]);
+    expect(sparing).toHaveBeenCalledTimes(2);
+  });
+
+  it('stops after ten lists that could not be measured', async () => {
+    const sample = vi.fn(() => Promise.resolve(undefined));
+    const all = Array.from({ length: 12 }, (_, n) => inNamespace(n));
+    await reportOn(all, { sample });
+    expect(sample).toHaveBeenCalledTimes(10);
   });
 
   it.each([

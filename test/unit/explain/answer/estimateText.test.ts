@@ -70,7 +70,8 @@ describe('an estimate from a sample', () => {
     objects: 60,
     matched,
     bytes: 60 * 2000,
-    addedBytes: 0, matchedBytes: 0,
+    addedBytes: 0,
+    matchedBytes: 0,
   }));
   const cost = { requests: 30, keys: 560, bytes: 1_100_000 };
   const text = textOf(

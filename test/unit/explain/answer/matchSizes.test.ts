@@ -40,9 +40,10 @@ describe('a sample', () => {
   /** A selector names first letters. The range's sample meets only the objects `a` and `z`. */
   async function measure(
     query: string,
-    { isSizeCheck = false, others = 10, budget = -1, facts = server, cCount = 20 } = {},
+    { isSizeCheck = false, others = 10, budget = -1, facts = server, cCount = 20, first = 0 } = {},
   ) {
     const objects = [
+      ...group('A', first === 0 ? 0 : 1, first),
       ...group('a', 3, others),
       ...group('b', 20, 100_000),
       ...group('c', cCount, 10),
@@ -56,7 +57,7 @@ describe('a sample', () => {
       const token = params.get('continue');
       const start = token ? utf8Lossy(decodeContinue(token, utf8('/')).key) : '';
       const prefix = pathname.includes('/shop/') ? '/' : '/shop/';
-      const letters = params.get('labelSelector') ?? 'abcz';
+      const letters = params.get('labelSelector') ?? 'Aabcz';
       const rest = objects.filter(
         ({ metadata: { name } }) => prefix + name >= start && letters.includes(name[0]!),
       );
@@ -80,6 +81,23 @@ describe('a sample', () => {
     expect(large.answer).not.toContain('is small');
     expect(large.wholeReads).toHaveLength(all.wholeReads.length + 3);
     expect(large.wholeReads.filter((params) => params.has('labelSelector'))).toEqual([]);
+  });
+
+  it.each([
+    [1200, undefined],
+    [20_000, 'wide'],
+  ])('with one object of %d bytes among some of 1,000 has the doubt %s', async (first, doubt) => {
+    const { cost } = await measure('list pods -n shop', { first, others: 1000 });
+    expect(cost?.sent.json?.likely).toBeGreaterThan(0);
+    expect(cost?.sent.json?.doubt).toBe(doubt);
+  });
+
+  it("that rests on one large object gives way to the whole resource's mean size", async () => {
+    const stored = new Map([['pods', { keys: 47, bytes: 100_000 }]]);
+    const facts = gatherFacts([{ origin, version: 'v1.34.3', stored }]);
+    const { cost } = await measure('list pods -A', { first: 20_000, others: 1000, facts });
+    expect(cost?.sent.json?.doubt).toBeUndefined();
+    expect(cost?.sent.json?.likely).toBeCloseTo(150_000, -3);
   });
 
   it("keeps the range's sizes for etcd", async () => {

@@ -18,7 +18,13 @@ const sample = sampleOf([1, 1, 1, 1, 1]);
 function sampleOf(matches: readonly number[], over: Partial<SpreadSample> = {}): StoredKeys {
   return measuredKeys({
     keys: 20_000,
-    places: matches.map((matched) => ({ objects: 100, matched, bytes: 100_000, addedBytes: 0, matchedBytes: 0 })),
+    places: matches.map((matched) => ({
+      objects: 100,
+      matched,
+      bytes: 100_000,
+      addedBytes: 0,
+      matchedBytes: 0,
+    })),
     isFair: true,
     unreadable: 0,
     cost: { requests: 503, keys: 20_500, bytes: 1_000_000 },
