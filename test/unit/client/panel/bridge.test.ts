@@ -385,3 +385,15 @@ it('opens the guide to cheaper lists', async () => {
   await ask('openCheaperGuide', null);
   expect(workbench.openSection).toHaveBeenCalledWith('explain.md', 'make-a-list-cheaper');
 });
+
+it("stores a list's filter and sort with its entry, but no filter with a credential", async () => {
+  const done = { total, unreadable: [], commands: {} };
+  const { ask, history } = await setup(new FakeServer({ 'etcdList/list': () => done }));
+  const sort = { column: 'name', descending: true };
+  await ask('list', list('a'));
+  await ask('keepView', { listId: 'a', view: { filter: 'web', sort } });
+  await ask('keepView', { listId: 'unknown', view: { filter: 'db', sort } });
+  expect(history.entries()).toMatchObject([{ view: { filter: 'web', sort } }]);
+  await ask('keepView', { listId: 'a', view: { filter: 'https://me:s3cret@host', sort } });
+  expect(history.entries()).toMatchObject([{ view: { filter: '', sort } }]);
+});
