@@ -2,10 +2,11 @@
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
 import type { HistoryEntry } from '#protocol/model';
+import { listEnding } from '#protocol/queries/panelList';
 import { commands } from '#protocol/names';
 import type { Memory } from '../common/memory';
 import { History, historyKey } from '../panel/history';
-import { runEnding, runTexts, runTooltip } from './runText';
+import { runTexts, runTooltip } from './runText';
 
 /** Runs shown. */
 const MAX_RUNS = 20;
@@ -17,7 +18,7 @@ export function runItem(entry: HistoryEntry, others: readonly HistoryEntry[] = [
   const item = new TreeItem(label, TreeItemCollapsibleState.None);
   item.description = description;
   item.tooltip = runTooltip(entry);
-  item.iconPath = new ThemeIcon(ICONS[runEnding(entry)]);
+  item.iconPath = new ThemeIcon(ICONS[listEnding(entry.failure)]);
   item.contextValue = 'run';
   item.command = { command: commands.openRun, title: 'Show in panel', arguments: [entry] };
   return item;

@@ -4,16 +4,11 @@ import { timeOfDay } from '#common/text/time';
 import { rowsCostText } from '#protocol/wording/costText';
 import { notCountedText } from '#protocol/costs/listCost';
 import type { HistoryEntry } from '#protocol/model';
-import { listOfEntry } from '#protocol/queries/panelList';
-import { extentText, revisionText, selectionText } from '#protocol/wording/queryText';
+import { listEnding, listOfEntry } from '#protocol/queries/panelList';
+import { extentText, filterText, revisionText, selectionText } from '#protocol/wording/queryText';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { isServed } from '#protocol/costs/served';
 import { yourServerText } from '#protocol/wording/planLines';
-
-export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'failed' {
-  if (failure === undefined) return 'done';
-  return failure.code === 'cancelled' ? 'stopped' : 'failed';
-}
 
 /** Describes each option in which two runs of one selection may differ. An unset one is empty, except the limit. */
 function traitsOf(entry: HistoryEntry): string[] {
@@ -23,6 +18,7 @@ function traitsOf(entry: HistoryEntry): string[] {
   return [
     Number(limit) > 0 ? `limit ${limit}` : 'no limit',
     extentText(list.extent),
+    filterText(list.view),
     readMode === 'auto' ? '' : `as ${readMode}`,
     revisionText(list),
     resourceVersionMatch,
@@ -104,7 +100,7 @@ export function runTooltip(entry: HistoryEntry): string {
     [selectionText(query), ...traitsOf(entry)].filter(Boolean).join(' · '),
     `${plainText(connection)} · ${timeOfDay(at)}`,
     entry.sentBy === undefined ? '' : `Sent by ${entry.sentBy}`,
-    result[runEnding(entry)],
+    result[listEnding(failure)],
     serverCostText(entry),
     isServed(total) ? '' : notCountedText(total),
   ]

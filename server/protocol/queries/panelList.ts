@@ -1,5 +1,6 @@
 /** A list as the user has it in the panel. Whatever returns to a list, saves it or compares it takes all of it. */
 import type { SourceId } from '../connections/sources';
+import type { Failure } from '../messages/errors';
 import type { HistoryEntry, ListQuery, ListTotal, StoredView } from '../model';
 
 /** How far a list is read: a number of pages, or to its end. */
@@ -28,11 +29,18 @@ export interface PanelList {
 /** A list to read on the open source. Without a view, it keeps the panel's filter. */
 export type ListToRun = Pick<PanelList, 'query' | 'extent'> & Partial<Pick<PanelList, 'view'>>;
 
+export type ListEnding = 'done' | 'stopped' | 'failed';
+
+export function listEnding(failure: Failure | null | undefined): ListEnding {
+  if (!failure) return 'done';
+  return failure.code === 'cancelled' ? 'stopped' : 'failed';
+}
+
 /** What a run, or its entry in the history, says about its list. */
 interface ListFacts extends Pick<PanelList, 'source' | 'connection' | 'query' | 'view'> {
   readonly follow: boolean;
   readonly isContinued: boolean;
-  readonly end: 'done' | 'stopped' | 'unfinished';
+  readonly phase: 'running' | 'stopping' | ListEnding;
   readonly total: ListTotal | null;
 }
 
@@ -43,21 +51,21 @@ export function toPanelList(facts: ListFacts): PanelList {
   return { source, connection, query, extent: extentOf(facts), view, hasNewerRows };
 }
 
-function extentOf({ query, follow, isContinued, end, total }: ListFacts): Extent {
-  // A list that failed or still runs has only what was asked of it.
-  if (end === 'unfinished' || !total) return follow ? 'all' : 1;
-  if (end === 'done' && total.continue === '') return follow || isContinued ? 'all' : 1;
+function extentOf({ query, follow, isContinued, phase, total }: ListFacts): Extent {
+  // Only Stop makes a list that was to be read to its end a shorter one.
+  if (follow && (phase !== 'stopped' || !total)) return 'all';
+  if (!total) return 1;
+  if (phase === 'done' && total.continue === '') return isContinued ? 'all' : 1;
 
+  // A page that is still being read, or was interrupted, does not count.
   const limit = Number(query.limit);
   const pages = limit > 0 ? total.returned / limit : 1;
-  return Math.max(1, end === 'done' ? Math.ceil(pages) : Math.floor(pages));
+  return Math.max(1, phase === 'done' ? Math.ceil(pages) : Math.floor(pages));
 }
 
 export function listOfEntry(entry: HistoryEntry): PanelList {
   const { source = null, view = PLAIN_VIEW, follow = false, isContinued = false, failure } = entry;
-  const failedEnd = failure?.code === 'cancelled' ? 'stopped' : 'unfinished';
-  const end = failure ? failedEnd : 'done';
-  return toPanelList({ ...entry, source, view, follow, isContinued, end });
+  return toPanelList({ ...entry, source, view, follow, isContinued, phase: listEnding(failure) });
 }
 
 /** The part of a view that may be stored. Undefined if the rows are neither filtered nor sorted. */

@@ -3,7 +3,7 @@ import { readsEarlierState } from '#common/text/laterPages';
 import { FILTERS } from '#common/text/listFilters';
 import { counted } from '#common/text/numbers';
 import type { ListQuery } from '../model';
-import type { Extent, ListToRun, PanelList } from '../queries/panelList';
+import type { Extent, ListToRun, PanelList, RowView } from '../queries/panelList';
 
 type ReadQuery = Pick<PanelList, 'query'> & Partial<Pick<PanelList, 'hasNewerRows'>>;
 
@@ -28,11 +28,14 @@ export function extentText(extent: Extent): string {
   return extent > 1 ? counted(extent, 'page') : '';
 }
 
+/** Says how a list's rows are filtered. Empty if they are not. */
+export const filterText = (view: RowView | undefined): string =>
+  view?.filter ? `filter ${JSON.stringify(view.filter)}` : '';
+
 /** The label of a list: `pods limit 20 (3 pages, filter "web")`. `traits` are further words for the brackets. */
 export function listText(list: ListToRun & ReadQuery, ...traits: string[]): string {
   const { query, extent, view, hasNewerRows } = list;
-  const filter = view?.filter ? `filter ${JSON.stringify(view.filter)}` : '';
-  const details = [extentText(extent), filter, ...traits].filter(Boolean).join(', ');
+  const details = [extentText(extent), filterText(view), ...traits].filter(Boolean).join(', ');
   return queryText(query, hasNewerRows) + (details && ` (${details})`);
 }
 

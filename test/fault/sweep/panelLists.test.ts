@@ -81,6 +81,8 @@ it.each([
   'run, filter by a label, back',
   'run, pin, next page, open the context, run',
   'run, next page, sort, run again, reload',
+  'open the context, run, next page, next page, copy the command, reload',
+  'run at an old revision without a limit, run in pages',
 ])('keeps the list through: %s', async (sequence) => {
   const names = ['open the etcd', ...sequence.split(', ')];
   expect(await play(await startClusters(), names)).toEqual(names);

@@ -522,7 +522,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     ]);
   });
 
-  it('keeps the sort for the next page, and resets it for a new list', async () => {
+  it('keeps the sort for the next page and the same query, and resets it for another', async () => {
     await open();
     await panel.run();
     await says('100 rows');
@@ -533,6 +533,10 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('200 rows');
     expect(await head.getAttribute('aria-sort')).toBe('ascending');
     await panel.run();
+    await says('100 rows');
+    expect(await head.getAttribute('aria-sort')).toBe('ascending');
+    await panel.page.getByRole('combobox', { name: 'namespace' }).fill('web');
+    await panel.page.keyboard.press('Enter');
     await expect.poll(() => head.getAttribute('aria-sort')).toBe('none');
     await says('100 rows');
     expect((await cells('name'))[0]).toBe(data.row(0).name);

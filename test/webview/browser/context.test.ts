@@ -170,12 +170,12 @@ describe.skipIf(noBrowser)('the panel', () => {
       await footerSays(panel, '200 rows');
       panel.host.list = served.servedList(served.fromCache);
       await panel.pressInMore('Run with server counters');
-      await expect.poll(asked).toHaveLength(3);
-      await footerSays(panel, '100 rows · more');
+      await expect.poll(asked).toHaveLength(4);
+      await footerSays(panel, '200 rows · more');
       await panel.button('Next page').click();
-      await footerSays(panel, '200 rows');
+      await footerSays(panel, '300 rows');
       await panel.run();
-      await expect.poll(asked).toEqual([false, false, true, true, false]);
+      await expect.poll(asked).toEqual([false, false, true, true, true, false]);
     });
 
     it('names the caller of an audit log before the verdict', async () => {

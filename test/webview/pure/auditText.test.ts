@@ -21,7 +21,7 @@ it('draws no chart for a finding that names no program', () => {
 });
 
 it('marks estimates, upper limits and unknown figures', () => {
-  expect(withRow({ etcdKeys: 900 })).toMatch(/~30\.0 s +30\.0 s +60 +– +~900 /);
+  expect(withRow({ etcdKeys: 900 })).toMatch(/~30\.0 s +30\.0 s +60 +– +– +~900 /);
   expect(withRow({ etcdKeys: 900, isWorstCase: true })).toContain(' ≤900 ');
   expect(withRow({ load: 0.001 })).toMatch(/^<0\.01 s /m);
 });

@@ -1,6 +1,7 @@
 /** Which cheaper ways the panel can run, and which one it offers beside a run's cost. */
 import { cellText } from '#common/text/escape';
 import { isKeyPrefix } from '#common/text/keyPrefix';
+import { readsEarlierState } from '#common/text/laterPages';
 import { thousands } from '#common/text/numbers';
 import { ADVISED_LIMIT, mayNameNamespace, needsLargerPages } from '#protocol/costs/cheaperList';
 import { servedByOf } from '#protocol/costs/costPlan';
@@ -39,7 +40,7 @@ export function cheaperRun(
   const query = { ...explain.query, continueToken: '' };
   const hasRun = run !== null && sameQuery(run.query, query) && !isElsewhere(run, status);
   const hasReadAll = hasRun && isComplete(run);
-  const inPages = { label: 'Run', query: { ...query, limit: String(ADVISED_LIMIT) } };
+  const inPages = { label: 'Run', query: withAdvisedLimit(query) };
 
   // A first page with another limit has other rows.
   if (name === 'largerPages') return hasReadAll ? { ...inPages, extent: 'all' } : undefined;
@@ -83,7 +84,16 @@ export function chooseOffer(run: Run): CheaperRun | undefined {
   if (!needsLargerPages(paging)) return undefined;
 
   const label = `Pages of ${ADVISED_LIMIT} take fewer requests, but each reply is larger.`;
-  return { label, query: { ...query, limit: String(ADVISED_LIMIT) }, extent };
+  return { label, query: withAdvisedLimit(query), extent };
+}
+
+/** The same list in pages of the advised size. */
+function withAdvisedLimit(query: ListQuery): ListQuery {
+  const paged = { ...query, limit: String(ADVISED_LIMIT) };
+
+  // With a limit, a resourceVersion means `Exact` unless the query says otherwise.
+  const wouldPinRevision = readsEarlierState(paged, false) && !readsEarlierState(query, false);
+  return wouldPinRevision ? { ...paged, resourceVersionMatch: 'NotOlderThan' } : paged;
 }
 
 const isComplete = ({ phase, total }: Run): boolean => phase === 'done' && total?.continue === '';

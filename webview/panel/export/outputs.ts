@@ -6,7 +6,7 @@ import type { ExportFormat } from '#protocol/messages/panel';
 import { attempt, reportOtherConnection } from '../failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { lacksToken } from '../run/shownList';
+import { lacksToken, listOfRun } from '../run/shownList';
 import { sourceText } from '../query/sourceChoices';
 import { clusterKey, handleOfRun, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
@@ -78,18 +78,23 @@ export class Outputs {
   }
 
   private async commandsOfRun(namesSource: boolean): Promise<QueryCommands | undefined> {
-    const { run, query } = this.store.state;
+    const { run, query, status } = this.store.state;
     if (run && lacksToken(run)) {
       this.store.dispatch({ type: 'trouble', failure: tokenNotStored });
       return undefined;
     }
 
-    // A kubeconfig may have changed since the run, which only the language server can check.
-    const needsCheck = namesSource && run?.served;
-    if (run?.commands && !needsCheck) return run.commands;
+    if (!run) return this.askForCommands(query, namesSource);
 
-    const asked = run ? { ...run.query, follow: run.follow } : query;
-    return this.askForCommands(asked, namesSource);
+    // The run's commands are those of its last list. If Next page reached the end, they read too little.
+    const follow = run.follow || listOfRun(run).extent === 'all';
+    const isOutdated = follow !== run.follow && status.state === 'connected';
+
+    // A kubeconfig may have changed since the run, which only the language server can check.
+    const needsCheck = namesSource && run.served;
+    if (run.commands && !isOutdated && !needsCheck) return run.commands;
+
+    return this.askForCommands({ ...run.query, follow }, namesSource);
   }
 
   /** The language server names the open source, so that must have the run's cluster. */

@@ -21,9 +21,10 @@ import type {
   ListRow,
   UnreadableEntry,
 } from '#protocol/model';
+import { listEnding, type ListEnding } from '#protocol/queries/panelList';
 import { isOn, type WatchState } from '../watch/watchState';
 
-export type Phase = 'running' | 'stopping' | 'done' | 'stopped' | 'failed';
+export type Phase = 'running' | 'stopping' | ListEnding;
 
 /** Why a list was started. */
 export type RunCause = 'fresh' | 'nextPage' | 'laterSnapshot' | 'resume';
@@ -325,12 +326,6 @@ function pastRequests(entry: HistoryEntry): Pick<Run, 'source' | 'served' | 'req
   };
 }
 
-/** The phase of a run that has ended, with or without a failure. */
-export function finalPhase(failure: Failure | null | undefined): Phase {
-  if (!failure) return 'done';
-  return failure.code === 'cancelled' ? 'stopped' : 'failed';
-}
-
 /** Rebuilds a run from its entry in the history. */
 export function pastRun(entry: HistoryEntry): Run {
   const { bytes, total, failure = null } = entry;
@@ -339,7 +334,7 @@ export function pastRun(entry: HistoryEntry): Run {
     ...freshRun('', entry.query, entry.follow ?? false, entry.connection),
     ...pastRequests(entry),
     at: entry.at,
-    phase: finalPhase(failure),
+    phase: listEnding(failure),
     before: entry.isContinued ? total : null,
     total,
     etcdCost: entry.etcdCost,

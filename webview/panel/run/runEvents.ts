@@ -4,7 +4,8 @@ import type { Failure } from '#protocol/messages/errors';
 import type { ListDone, ListEvent } from '#protocol/model';
 import { skippedIn } from '#protocol/costs/listCost';
 import { isServed } from '#protocol/costs/served';
-import { finalPhase, isRunning, withTokens } from './run';
+import { listEnding } from '#protocol/queries/panelList';
+import { isRunning, withTokens } from './run';
 import type { Run, RunPage, RunRequest, Snapshot } from './run';
 import { hasYourServer } from './runPlan';
 
@@ -138,7 +139,7 @@ function ended(run: Run, failure: Failure | undefined): Run {
   const reason = cancelled && run.phase !== 'stopping' ? [failure.sentence] : [];
   return {
     ...run,
-    phase: finalPhase(failure),
+    phase: listEnding(failure),
     interrupted: failure ? [...run.interrupted, ...afterLastPage(run)] : run.interrupted,
     failure: cancelled ? null : (failure ?? null),
     progressNote: undefined,

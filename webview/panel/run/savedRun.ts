@@ -27,12 +27,16 @@ export const SavedRun = v.pipe(
 );
 export type SavedRun = TypeOf<typeof SavedRun>;
 
-/** The texts of requests and totals that name no object. Keys, tokens and error messages do. */
-const KEPT_TEXTS: ReadonlySet<string> = new Set([
+/**
+ * The texts of requests and totals that name no object. Keys, tokens and error messages do.
+ * @internal
+ */
+export const KEPT_TEXTS: ReadonlySet<string> = new Set([
   'operation',
   'revision',
   'resourceVersion',
   'servedBy',
+  'form',
   'code',
   'whyUncounted',
   'why',
@@ -47,10 +51,16 @@ const KEPT_TEXTS: ReadonlySet<string> = new Set([
  * Replaces the texts that must not be stored, such as keys and tokens, with a placeholder. An empty
  * text stays, since an empty token means that the list is complete.
  */
-function withoutNames<T>(figures: T): T {
-  const replace = (name: string, value: unknown): unknown =>
-    typeof value === 'string' && value !== '' && !KEPT_TEXTS.has(name) ? NOT_KEPT : value;
-  return JSON.parse(JSON.stringify(figures, replace)) as T;
+function withoutNames<T>(value: T, name = ''): T {
+  const mayBeName = typeof value === 'string' && value !== '' && !KEPT_TEXTS.has(name);
+  if (mayBeName) return NOT_KEPT as T;
+  if (typeof value !== 'object' || value === null) return value;
+
+  // The items of an array go by its name.
+  if (Array.isArray(value)) return value.map((item: unknown) => withoutNames(item, name)) as T;
+
+  const members = Object.entries(value).filter(([, member]) => member !== undefined);
+  return Object.fromEntries(members.map(([key, member]) => [key, withoutNames(member, key)])) as T;
 }
 
 /** A plan's only free texts are the server's origin and a lane's message, which may name a host or a user. */

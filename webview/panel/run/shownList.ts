@@ -21,9 +21,7 @@ export const lacksToken = ({ past, query }: Run): boolean =>
   past && query.continueToken === NOT_KEPT;
 
 export function listOfRun(run: Run, view: RowView = PLAIN_VIEW): PanelList {
-  const { phase, before } = run;
-  const end = phase === 'done' || phase === 'stopped' ? phase : 'unfinished';
-  return toPanelList({ ...run, view, end, isContinued: before !== null });
+  return toPanelList({ ...run, view, isContinued: run.before !== null });
 }
 
 /** The list on the screen, with the rows that a watch brought. */

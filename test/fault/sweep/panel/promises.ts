@@ -301,6 +301,7 @@ export const MOVES: Readonly<Record<string, Move>> = {
     act: ({ controller }) => controller.store.dispatch({ type: 'pin', isOn: true }),
   },
   'run in larger pages': cheaper('largerPages'),
+  'run in pages': cheaper('pages'),
   'run in one namespace': cheaper('oneNamespace'),
   'compare ways to read': {
     isOffered: (editor) => isOnEtcd(editor) && hasRow(editor) && isComplete(editor),
@@ -310,6 +311,16 @@ export const MOVES: Readonly<Record<string, Move>> = {
       const { query, toTheEnd } = editor.compared.at(-1)!;
       const compared = toTheEnd ? Infinity : Number(query.limit) || Infinity;
       expect(compared).toBeGreaterThanOrEqual(rowsOf(editor).length);
+    },
+  },
+  'copy the command': {
+    isOffered: (editor) => hasRow(editor) && isComplete(editor),
+    act: async (editor) => {
+      const { rowCount, query } = editor.state.run!;
+      void editor.controller.outputs.copyCommand('etcdList', 'command');
+      await settle();
+      const hasSeveralPages = rowCount > (Number(query.limit) || Infinity);
+      if (hasSeveralPages) expect(editor.copied.get('command')).toContain('--follow');
     },
   },
   'open the etcd': open('etcd'),

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { runEnding, runTexts, runTooltip } from '#client/explorer/runText';
+import { runTexts, runTooltip } from '#client/explorer/runText';
 import type { HistoryEntry } from '#protocol/model';
+import { listEnding } from '#protocol/queries/panelList';
 import { query, total } from '../support';
 
 const at = new Date(2026, 0, 2, 18, 31).getTime();
@@ -49,6 +50,11 @@ it('compares options only with runs of the same selection and connection', () =>
   expect(beside({ ...entry, query: { ...query, namespace: 'web' } })).toBe('pods -l app=nginx');
 });
 
+it('names the filter that Run again applies', () => {
+  const filtered = { ...entry, view: { filter: '!Running', sort: null } };
+  expect(runTooltip(filtered)).toContain(' · filter "!Running"\n');
+});
+
 it('puts the namespace last, unless it tells runs of the resource apart', () => {
   const shop = { ...entry, query: { ...query, namespace: 'shop' } };
   const nodes = { ...entry, query: { ...query, resource: 'nodes' } };
@@ -71,13 +77,13 @@ it('shortens the prefix of recommended labels in the row, but not in the tooltip
 
 it('calls a stopped list stopped, and keeps its figures', () => {
   const stopped = { ...entry, failure: { code: 'cancelled', sentence: 'Stopped.' } } as const;
-  expect(runEnding(stopped)).toBe('stopped');
+  expect(listEnding(stopped.failure)).toBe('stopped');
   expect(runTooltip(stopped)).toMatch(/\nStopped after 1 row from 2 keys in 1 request\.$/);
 });
 
 it('gives the reason of a failed list', () => {
   const failed = { ...entry, failure: { code: 'etcd', sentence: 'No leader.' } } as const;
-  expect(runEnding(failed)).toBe('failed');
+  expect(listEnding(failed.failure)).toBe('failed');
   expect(runTooltip(failed)).toMatch(/\nFailed: No leader\.$/);
 });
 

@@ -1,4 +1,4 @@
-/** The panel names each filter of the table, and drops one that its source lacks. */
+/** The panel names each filter of the table, and keeps it on every source. */
 import { expect, it } from 'vitest';
 import { FILTERS, type Filters } from '#common/text/listFilters';
 import { emptyQuery, resetUnsupported } from '../../../../webview/panel/query/query';
@@ -22,8 +22,8 @@ it('trims a selector, quotes a search, and names the search first', () => {
   expect(filterName(run)).toBe('content');
 });
 
-it.each(FILTERS)('resets $flag only on a source that lacks it', ({ name, inApiServer }) => {
+it.each(FILTERS)('keeps $flag on etcd and on a context', ({ name }) => {
   const { query } = runWith({ [name]: 'a=b' });
   expect(resetUnsupported(query, connected())).toStrictEqual({});
-  expect(Object.keys(resetUnsupported(query, onContext()))).toEqual(inApiServer ? [] : [name]);
+  expect(resetUnsupported(query, onContext())).toStrictEqual({});
 });

@@ -1,6 +1,7 @@
 /** What a reload keeps of the run and the pin, and when a pin ends. */
 import { describe, expect, it } from 'vitest';
-import { defaultQuery } from '#protocol/model';
+import { defaultQuery, ListTotal, RequestEntry } from '#protocol/model';
+import { WorkedOut } from '#protocol/costs/served';
 import type { ListDone, ListEvent, ListQuery } from '#protocol/model';
 import { chartContent } from '../../../../webview/panel/chart/chartContent';
 import {
@@ -12,7 +13,7 @@ import {
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { runDetails } from '../../../../webview/panel/run/runDetails';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
-import { MAX_SAVED_RUN_LENGTH, savedRun } from '../../../../webview/panel/run/savedRun';
+import { KEPT_TEXTS, MAX_SAVED_RUN_LENGTH, savedRun } from '../../../../webview/panel/run/savedRun';
 import { readSaved, savedState } from '../../../../webview/panel/savedState';
 import { initialState, reduce } from '../../../../webview/panel/state';
 import { planText } from '#test/planText';
@@ -223,4 +224,24 @@ it("keeps a run on a context with the API server's work, but not that server's n
   const run = { ...ran([], data.done()), isWorkingOut: false, etcdCost: firstPageCost };
   const { yours } = firstPageCost.plan!;
   expect(savedRun(run)?.entry.etcdCost?.plan?.yours).toEqual({ ...yours, server: '' });
+});
+
+/** The names of a schema's members that allow only some texts. */
+function choiceMembers(schema: unknown, name = ''): string[] {
+  if (typeof schema !== 'object' || schema === null) return [];
+
+  const { type, entries = {}, ...parts } = schema as Record<string, object | undefined>;
+  if ((type as unknown) === 'picklist') return [name];
+
+  const inner = [parts['wrapped'], parts['item'], parts['pipe'], parts['options']].flat();
+  return [
+    ...Object.entries(entries).flatMap(([key, member]) => choiceMembers(member, key)),
+    ...inner.flatMap((each) => choiceMembers(each, name)),
+  ];
+}
+
+it('keeps every text that has fixed choices, since a placeholder would make the run invalid', () => {
+  const names = [RequestEntry, ListTotal, WorkedOut].flatMap((schema) => choiceMembers(schema));
+  expect(names).toContain('servedBy');
+  expect(names.filter((name) => !KEPT_TEXTS.has(name))).toEqual([]);
 });

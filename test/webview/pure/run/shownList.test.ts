@@ -35,7 +35,7 @@ it.each<[string, Extent, Partial<HistoryEntry>]>([
   ['a stop in the third page', 2, { total: read(25, ''), follow: true, failure: stopped }],
   ['a stop in the first page', 1, { total: read(0, ''), failure: stopped }],
   ['a failure while fetching all', 'all', { total: read(25), follow: true, failure: failed }],
-  ['a failed next page', 1, { total: read(25), isContinued: true, failure: failed }],
+  ['a failure in the third page', 2, { total: read(25), isContinued: true, failure: failed }],
 ])('repeats %s with the extent %s', (_, extent, over) => {
   expect(listOfEntry(entryOf(over)).extent).toBe(extent);
 });
