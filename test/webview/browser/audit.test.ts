@@ -168,7 +168,7 @@ describe.skipIf(noBrowser)('the audit page', () => {
       page.locator(`[aria-level="2"] [data-title=${title}]`).textContent();
     const cells = await Promise.all(['Load', 'Time', 'Requests', 'Sent'].map(cell));
     const printed = auditText(finishedAudit(), { top: 1, isVerbose: false, hasCounts: true });
-    const line = printed.split('\n').find((each) => each.includes('watch cache'))!;
+    const line = printed.split('\n').find((each) => each.startsWith('~120 s'))!;
     expect(cells.slice(0, 4)).toEqual(['~120 s', '120 s', '30', '–']);
     expect(line.trim().split(/ {2,}/).slice(0, 4)).toEqual(cells.slice(0, 4));
   });

@@ -162,12 +162,12 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     expect(await panel.textbox('Filter').inputValue()).toBe('crash');
   });
 
-  it('offers no search on a context', async () => {
+  it('offers the search on a context too', async () => {
     panel = await openPanel(browser, { prepare: withContext({}) });
     await firstPage(panel);
     await panel.textbox('Filter').fill('redis');
     await panel.says('No rows match the filter.');
-    expect(await panel.button('Search inside objects').count()).toBe(0);
+    expect(await panel.button('Search inside objects').count()).toBe(1);
   });
 
   it('says what a search misses, on its button and if it finds nothing', async () => {
