@@ -190,6 +190,12 @@ const cases: Case[] = [
     rows: PODS,
     gaps: [VERSION, ETCD_PAGES, { request: /^\/metrics/, says: /counters are unknown/ }],
   },
+  {
+    ...command('get pods -A --contains=web- --limit=2 -o name'),
+    shows: /web-2/,
+    rows: PODS,
+    gaps: [VERSION],
+  },
   { ...command('get pods web-1 -n shop -o yaml'), shows: /name: web-1/, rows: PODS },
   {
     ...command('get deployments -A -o json'),
@@ -246,6 +252,8 @@ const cases: Case[] = [
     gaps: [{ request: /^\/metrics/, says: /counts are unknown/ }, ...FAILED_GROUPS],
   },
   { ...command('usage'), shows: /pods/ },
+  { ...command('usage pods'), shows: /pods has 5 objects/ },
+  { ...command('usage pods -n shpo'), shows: /shpo does not exist/ },
   {
     ...command('usage --top=0', { hidesMetrics: true }),
     title: 'usage without the right to read metrics',
@@ -254,7 +262,7 @@ const cases: Case[] = [
     gaps: [
       ...FAILED_GROUPS,
       AGGREGATED_DEFINITION,
-      { request: /limit=1/, says: /count of [^]*is\s+unknown/ },
+      { request: /limit=1/, says: /count\s+of\s[^]*is\s+unknown/ },
     ],
   },
   {

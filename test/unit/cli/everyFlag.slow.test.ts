@@ -109,6 +109,9 @@ const PLACES = {
 /** On the command line, these are the user's own. */
 const OWN_FLAGS = [...connectionFlags, '--context', '--kubeconfig', '--metrics', '--verbose'];
 
+/** The panel has its own table and plan, so a paste drops these without a warning. */
+const OUTPUT_FLAGS = ['--output', '--receipt'];
+
 describe('each flag of get', () => {
   it.each(Object.entries(PLACES))('works, warns or is refused in %s', async (place, ask) => {
     const silent: string[] = [];
@@ -122,7 +125,7 @@ describe('each flag of get', () => {
       plainAnswers.set(plain.join(), without);
       if (JSON.stringify(result) === JSON.stringify(without.result)) silent.push(flag);
     }
-    expect(silent).toEqual([]);
+    expect(silent).toEqual(place === 'a paste into the panel' ? OUTPUT_FLAGS : []);
   });
 
   it.each([
@@ -171,8 +174,8 @@ it.each(['hunter2', 'hun,ter2'])('names the source without the password %s', asy
 });
 
 it("warns of a pasted kubectl command's flags, but not of those of a later query", async () => {
-  const { messages } = await paste('kubectl get pods --show-labels\n###\nlist pods --yes');
-  expect(messages.match(/--[\w-]+/g)).toEqual(['--show-labels']);
+  const { messages } = await paste('kubectl get pods --as=dev\n###\nlist pods --yes');
+  expect(messages.match(/--[\w-]+/g)).toEqual(['--as']);
 });
 
 it("does not warn of kubectl's --watch, which explain describes", async () => {

@@ -412,6 +412,7 @@ const COMMANDS: Budget[] = [
     most: { requests: 7 },
     shows: /web-9/,
   },
+  { ...inTerminal('get pods -n shop --contains=web-2'), most: { requests: 2 }, shows: /we kept 1/ },
   {
     ...inTerminal('get pods -n shop -l app=wbe'),
     most: { requests: 5 },
@@ -485,6 +486,7 @@ const COMMANDS: Budget[] = [
     },
     shows: [/403.*usage --yes/, /events 600/, /events 600/],
   },
+  { ...inTerminal('usage pods -n shop'), most: { requests: 1 }, shows: /pods has \d+ objects/ },
   {
     ...inTerminal('usage --yes'),
     most: {

@@ -20,7 +20,7 @@ const NOT_ON_A_CONTEXT = [
 const READ_NO_CLUSTER = [
   ['token decode', 'token encode', 'lsp', 'completion'],
   requests('importConnection contexts objectAt queries pastedRequest explain encodeToken'),
-  requests('metrics scrapePart readMetrics hoverMetric auditRequests auditQuery'),
+  requests('metrics scrapePart readMetrics hoverMetric auditRequests auditQuery renameConnection'),
 ].flat();
 
 it('every command, MCP tool and request of the editor has a budget, or a reason for none', () => {
