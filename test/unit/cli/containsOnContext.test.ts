@@ -69,11 +69,27 @@ describe('a list', () => {
     expect(second.names).toEqual(['c05', 'c06', 'c30']);
   });
 
-  it('keeps the size of its pages if all of them follow', async () => {
+  it('doubles its pages if all of them follow, and asks for none twice', async () => {
     const { get, limits } = await cluster();
-    const { stderr } = await get('configmaps --contains=amber --chunk-size=15 --receipt=json');
-    expect(limits()).toEqual([15, 15, 15]);
+    const { stderr } = await get('configmaps --contains=amber --limit=2 --follow --receipt=json');
+    expect(limits()).toEqual([2, 4, 8, 16, 32]);
     expect(stderr).toContain('"rows":6,"sent":40');
+    expect(stderr).toContain('"workedOut":null');
+  });
+
+  it('asks for all objects at once without a chunk size', async () => {
+    const { get, limits } = await cluster();
+    expect((await get('configmaps --contains=amber --chunk-size=0')).names).toHaveLength(6);
+    expect(limits()[0]).toBe(0);
+  });
+
+  it('stops doubling once a reply exceeds the byte budget', async () => {
+    const large = LIGHTS.map((each) => ({ ...each, binaryData: { pad: 'A'.repeat(100_000) } }));
+    const { get, limits } = await cluster(large);
+    const search = 'configmaps --contains=amber -o name --byte-budget=1MiB';
+    expect((await get(`${search} --chunk-size=4`)).names).toEqual(AMBER.map(nameOf));
+    expect(limits()).toEqual([4, 8, 16, 8, 8, 8, 8]);
+    expect((await get(`${search} --chunk-size=20`)).code).toBe(1);
   });
 
   it('keeps all matches if the server ignores the limit', async () => {

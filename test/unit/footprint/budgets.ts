@@ -412,7 +412,7 @@ const COMMANDS: Budget[] = [
     most: { requests: 7 },
     shows: /web-9/,
   },
-  { ...inTerminal('get pods -n shop --contains=web-2'), most: { requests: 2 }, shows: /we kept 1/ },
+  { ...inTerminal('get pods -n shop --contains=web-2'), most: { requests: 3 }, shows: /we kept 1/ },
   {
     ...inTerminal('get pods -n shop -l app=wbe'),
     most: { requests: 5 },

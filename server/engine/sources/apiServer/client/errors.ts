@@ -63,6 +63,9 @@ export const isRefusal = (error: unknown): boolean =>
 export const isForbidden = (error: unknown): error is StatusError =>
   error instanceof StatusError && error.status === 403;
 
+export const isOverBudget = (error: unknown): boolean =>
+  error instanceof ClusterError && error.kind === 'overBudget';
+
 /** The server does not know who we are. One that allows anonymous users says so with a 403. */
 export const needsLogin = ({ status, upstream }: StatusFields): boolean =>
   status === 401 || (status === 403 && upstream.includes('"system:anonymous"'));
