@@ -5,6 +5,7 @@ import type { Message } from '#protocol/messages/panelRpc';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { HistoryEntry, ListEvent, RequestEntry, ListRow } from '#protocol/model';
 import { FailureError } from '#protocol/messages/errors';
+import { listOfEntry } from '#protocol/queries/panelList';
 import { connected, FakeServer, query, total, type FakeSource, handle } from '../support';
 import { openPage, setup, surroundings, untilCancelled } from './setup';
 
@@ -396,4 +397,12 @@ it("stores a list's filter and sort with its entry, but no filter with a credent
   expect(history.entries()).toMatchObject([{ view: { filter: 'web', sort } }]);
   await ask('keepView', { listId: 'a', view: { filter: 'https://me:s3cret@host', sort } });
   expect(history.entries()).toMatchObject([{ view: { filter: '', sort } }]);
+});
+
+it('sends the page the whole list that it is to repeat', async () => {
+  const { bridge, named } = await setup(new FakeServer({}));
+  const view = { filter: 'web', sort: null };
+  const repeats = listOfEntry({ at: 1, connection: 'prod', query, requests: [], total, view });
+  bridge.runQuery({ handle, query, follow: false, repeats, onEnd: () => undefined });
+  await expect.poll(() => named('runQuery')).toMatchObject([{ repeats: { view } }]);
 });
