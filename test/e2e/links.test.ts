@@ -44,7 +44,7 @@ describeVSCode([newestVSCode], { name: 'links', settings }, (workbench) => {
     expect((await names()).slice(0, 3)).toEqual(left.names);
     expect(await panel.field('Filter').inputValue()).toBe('!pending');
     await panel.follow('Next page');
-    await panel.footerSays(/^60 rows/);
+    await panel.footerSays(/^60 of 2,000 rows/);
     await panel.field('Filter').fill('');
   });
 });
