@@ -22,6 +22,7 @@ export interface TeamCluster {
   readonly names: (url: string) => Promise<string[]>;
   /** May do everything. */
   readonly api: ApiClient;
+  readonly stopEtcd: () => Promise<void>;
 }
 
 /** Each team has one Warning Event with this message, and one Normal Event. */
@@ -108,6 +109,7 @@ export async function startTeamCluster(
   return {
     kubeconfig: { clusters: [{ name: 'test', cluster }], users, contexts },
     api,
+    stopEtcd: () => etcd.stop(),
     names: async (url) => {
       const { text } = await api.get(url);
       const { items } = JSON.parse(text) as { items: { metadata: { name: string } }[] };
