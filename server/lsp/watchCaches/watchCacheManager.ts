@@ -1,4 +1,5 @@
 /** Provides the open connection's watch caches to lists, and reports their status. */
+import { isDeepStrictEqual } from 'node:util';
 import { createWatchCache } from '#engine/store/cache/watchCache';
 import type { WatchCache } from '#engine/store/cache/interfaces';
 import type { Clock } from '#common/time/clock';
@@ -33,6 +34,8 @@ export class WatchCacheManager {
   private open:
     { readonly connection: OpenConnection; readonly caches: WatchCaches<StoredValue> } | undefined;
   private readonly metrics: CacheMetrics;
+  /** The target that each cache decodes its objects for. */
+  private readonly targets = new WeakMap<WatchCache<StoredValue>, ListTarget>();
   private timer: NodeJS.Timeout | undefined;
   private lastSent = '[]';
 
@@ -72,9 +75,24 @@ export class WatchCacheManager {
       throw badRequest('A watch cache cannot skip unreadable objects: serve the list from etcd.');
     }
 
-    const make = (limitBytes: () => number): WatchCache<StoredValue> =>
-      this.make(connection, target, limitBytes);
-    return this.of(connection).filled({ name: cacheName(target), make }, confirmed, signal);
+    const name = cacheName(target);
+    const make = (limitBytes: () => number): WatchCache<StoredValue> => {
+      const cache = this.make(connection, target, limitBytes);
+      this.targets.set(cache, target);
+      return cache;
+    };
+
+    // An API server also fills its cache again when a CRD changes. The user has agreed to this one.
+    const isOutdated = this.hasOtherFields(connection, target);
+    if (isOutdated) await this.stop(name);
+    return this.of(connection).filled({ name, make }, confirmed || isOutdated, signal);
+  }
+
+  /** Whether the target's cache was filled when its CRD had other selectable fields. */
+  private hasOtherFields(connection: OpenConnection, target: ListTarget): boolean {
+    const cache = this.running(connection, target);
+    if (cache === undefined) return false;
+    return !isDeepStrictEqual(this.targets.get(cache)?.selectablePaths, target.selectablePaths);
   }
 
   async stop(name: string): Promise<void> {

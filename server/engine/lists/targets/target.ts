@@ -77,6 +77,8 @@ export interface ListTarget extends Pick<Crd, 'servedBy'> {
   readonly columns?: TableColumns;
   /** Only for a custom resource: the columns that its definition declares. */
   readonly printerColumns?: readonly ColumnDefinition[];
+  /** Only for a custom resource: the fields that its definition makes selectable. */
+  readonly selectablePaths?: readonly string[];
   /** Why the definition could not be read, if that makes `servedBy` a guess. */
   readonly definitionError?: string | undefined;
 }
@@ -249,6 +251,7 @@ export function customTarget(definition: Crd, requestedVersion: string, root: st
     servedBy: definition.servedBy,
     columns: customColumns(version?.columns ?? []),
     printerColumns: version?.columns ?? [],
+    selectablePaths: paths,
   };
 }
 
