@@ -244,14 +244,15 @@ export class LabelStore implements StoredLabels {
   }
 
   /** Drops all that was read, and ends the reads that have begun. */
-  drop(): void {
+  readonly drop = (): void => {
     if (this.held === undefined) return;
 
+    this.held.connection.closed.removeEventListener('abort', this.drop);
     this.held.dispose();
     this.held = undefined;
     this.queue.clear();
     this.changed();
-  }
+  };
 
   /** Takes what the user's list has shown: that its resource exists, and which indexes are outdated. */
   noteRun(run: FinishedRun): void {
@@ -330,9 +331,7 @@ export class LabelStore implements StoredLabels {
       if (this.held === held) this.changed();
     });
     this.held = held;
-    connection.closed.addEventListener('abort', () => {
-      if (this.held === held) this.drop();
-    });
+    connection.closed.addEventListener('abort', this.drop);
     return held;
   }
 

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
 import { EtcdError } from '#engine/etcd/errors';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
@@ -245,6 +246,15 @@ describe('a change of connection', () => {
     expect(store.keysRead).toBe(3);
   });
 
+  it('leaves no dropped indexes in the listeners of a connection', async () => {
+    const { store } = await rig();
+    const listeners = () => getEventListeners(store.connection!.closed, 'abort').length;
+    const before = listeners();
+    store.index('pods', 'web');
+    store.drop();
+    expect(listeners()).toBe(before);
+  });
+
   it('reads an index only once when a listener requests it again', async () => {
     const made = await rig();
     const { store, etcd } = made;
@@ -318,6 +328,17 @@ describe('age', () => {
     clock.pass(61_000);
     const index = await store.whenRecent('pods', 'web', new AbortController().signal, 60_000);
     expect(index?.coverage.total).toBe(5);
+  });
+
+  it('whenRecent reads again if a Refresh ends its read', async () => {
+    const { store, etcd } = await rig();
+    putPods(etcd, 'web', 3);
+    etcd.hold();
+    const waiting = store.whenRecent('pods', 'web', never, 60_000);
+    await expect.poll(() => etcd.waiting).toBe(1);
+    store.drop();
+    etcd.release();
+    expect((await waiting)?.coverage.total).toBe(3);
   });
 
   it('refreshes a stale index only when it is requested', async () => {
