@@ -6,14 +6,17 @@ import type { CheckedWorkspace } from '#protocol/queries/check';
 import { unlessAborted } from '../failures';
 import type { Progress, StartProgress } from '../progress';
 import type { Router } from '../router';
+import type { AnalysisCache } from './analysisCache';
 import type { ClosedProblems } from './closedProblems';
 import type { DiagnosticsPublisher } from './diagnosticsPublisher';
 import type { DelayedDiagnostics } from './delayedDiagnostics';
 import type { OpenCluster } from './openCluster';
+import { requestLabels } from './selectorFeatures';
 import { workspaceCoverage, type CoverageParts } from './workspaceCoverage';
 import type { WorkspaceFiles } from './workspaceFiles';
 
 export interface WorkspaceChecks extends CoverageParts {
+  readonly analyses: AnalysisCache;
   readonly diagnostics: DiagnosticsPublisher;
   readonly marks: DelayedDiagnostics;
   readonly cluster: OpenCluster;
@@ -39,7 +42,7 @@ async function checkWorkspace(
   checks: WorkspaceChecks,
   progress: Progress,
 ): Promise<CheckedWorkspace> {
-  const { diagnostics, closed, charts, projects, readFiles } = checks;
+  const { analyses, cluster, diagnostics, closed, charts, projects, readFiles } = checks;
   const { signal } = progress;
   const files = await readFiles();
   const setups = await projects.files();
@@ -67,7 +70,7 @@ async function checkWorkspace(
   signal.throwIfAborted();
 
   // The findings of open files also rest on the connected cluster.
-  await checks.cluster.readAgain();
+  await cluster.readAgain((document) => requestLabels(analyses, document, cluster.store));
   const shown = [...(await diagnostics.checkNow()), ...(await closed.checkNow())];
   checks.marks.showAll();
   const count = (level: DiagnosticSeverity): number =>

@@ -17,6 +17,8 @@ import type { WorkspaceObjects } from './workspaceObjects';
 
 /** A slow cluster must not hold up a check of files. Its findings then come later. */
 const MAX_WAIT_MS = 10_000;
+/** A file may need the names of the CRDs before it can ask for a custom resource's labels. */
+const READ_ROUNDS = 2;
 
 export class OpenCluster {
   /** The open files. */
@@ -69,11 +71,25 @@ export class OpenCluster {
     });
   }
 
-  /** Forgets what was read from the cluster, and waits a while until the open files have it again. */
-  async readAgain(): Promise<void> {
-    this.store.connection?.forgetReads();
-    const reading = this.queued.then(() => this.store.whenIdle());
-    await unlessAborted(reading, AbortSignal.timeout(MAX_WAIT_MS)).catch(() => undefined);
+  /**
+   * Forgets what was read from the cluster, and waits a while until the open files have it again.
+   * `requestLabels` queues the reads that a document's lenses would.
+   */
+  async readAgain(requestLabels: (document: TextDocument) => Promise<void>): Promise<void> {
+    const { connection } = this.store;
+    if (connection === undefined) return;
+
+    connection.forgetReads();
+    const timeout = AbortSignal.timeout(MAX_WAIT_MS);
+    const read = async (): Promise<void> => {
+      await this.queued;
+      for (let round = 0; round < READ_ROUNDS && !timeout.aborted; round++) {
+        for (const document of this.documents?.all() ?? []) await requestLabels(document);
+        await this.store.whenIdle();
+      }
+    };
+
+    await unlessAborted(read(), timeout).catch(() => undefined);
   }
 
   /** Queues the reads that an open document needs. */

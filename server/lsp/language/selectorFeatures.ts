@@ -311,8 +311,18 @@ function isEncoded({ requirements }: SelectorInfo): boolean {
   return requirements.some(({ keyLocation }) => keyLocation?.encoding === 'percent');
 }
 
+/** Starts to read the labels that a document's lenses and marks need. */
+export async function requestLabels(
+  analyses: AnalysisCache,
+  document: TextDocument,
+  stored: StoredLabels,
+): Promise<void> {
+  const all = await selectorsOf({ analyses }, document);
+  requestIndexes(all.slice(0, MAX_WITH_LENSES), document, stored);
+}
+
 async function selectorsOf(
-  { analyses }: SelectorParts,
+  { analyses }: Pick<SelectorParts, 'analyses'>,
   document: TextDocument,
 ): Promise<readonly SelectorInfo[]> {
   const { version } = document;

@@ -309,7 +309,7 @@ const EDITOR: Budget[] = [
     action: 'check the workspace',
     after: [connect, open('service.yaml')],
     steps: [ask('etcdList/checkWorkspace', null)],
-    most: { requests: [5, 30, 30] },
+    most: { requests: [6, 31, 31] },
     shows: /"errors":0/,
   },
   {

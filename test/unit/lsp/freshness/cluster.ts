@@ -39,7 +39,13 @@ export class Cluster {
       ...[...this.pods].sort().map(([name, app]) => pod(name, { app, tier: 'back' })),
     ];
     if (this.hasDeployment) all.push(deployment('silo', { app: 'silo' }));
-    if (this.definition) all.push(this.definition, object('pottery.example/v1 Kiln', 'a', {}));
+    const kiln = object(
+      'pottery.example/v1 Kiln',
+      'a',
+      { glaze: 'red' },
+      { labels: { fuel: 'wood' } },
+    );
+    if (this.definition) all.push(this.definition, kiln);
     return all;
   }
 

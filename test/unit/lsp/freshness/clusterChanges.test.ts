@@ -46,9 +46,28 @@ describe('Run', () => {
     cluster.kilns = { shortNames: ['kl'], fields: [] };
     expect(await editor.run({ resource: 'kl' })).toMatchObject(listed);
     cluster.kilns = { shortNames: [], fields: ['spec.glaze'] };
-    expect(await editor.run({ resource: KILNS, fieldSelector: 'spec.glaze=' })).toMatchObject(
+    expect(await editor.run({ resource: KILNS, fieldSelector: 'spec.glaze=red' })).toMatchObject(
       listed,
     );
+  });
+
+  it('selects by a field that a CRD has gained since its watch cache was filled', async () => {
+    const { cluster, source, editor } = await start(asDemo);
+    const cached = { resource: KILNS, serveFrom: 'watchCache' } as const;
+    cluster.kilns = { shortNames: [], fields: [] };
+    source.update();
+    expect(await editor.run(cached)).toMatchObject({ rows: ['a'] });
+
+    cluster.kilns = { shortNames: [], fields: ['spec.glaze'] };
+    source.update();
+    const asked = query({ ...cached, limit: '5', fieldSelector: 'spec.glaze=red' });
+    await editor.client.request('etcdList/list', {
+      listId: 'a',
+      query: asked,
+      follow: false,
+      confirmed: false,
+    });
+    expect(rowsOf(editor.client, 'a')).toMatchObject([{ name: 'a' }]);
   });
 
   it('stops calling a resource unknown once it has listed it, even without its CRD', async () => {
@@ -215,6 +234,22 @@ it('checks the workspace against the cluster as it is now', async () => {
   expect(await editor.checkWorkspace()).toMatchObject({ warnings: 0 });
 });
 
+it("counts a query file's marks in the workspace check, from a new read", async () => {
+  const { cluster, editor } = await start(asContext, 'stock.etcdlist');
+  const problems = [expect.stringContaining('No Pod')];
+  expect(await editor.checkWorkspace()).toMatchObject({ problems, warnings: 1 });
+  cluster.pods.set('maul-1', 'maul');
+  expect(await editor.checkWorkspace()).toMatchObject({ problems: [] });
+});
+
+it("counts the marks of a custom resource's labels in the workspace check", async () => {
+  const { cluster, editor } = await start(asContext);
+  cluster.kilns = { shortNames: [], fields: [] };
+  await editor.open('new.etcdlist', 'kubectl get kilns -n shop -l fuel=wool\n');
+  const { problems } = await editor.checkWorkspace();
+  expect(problems).toContainEqual(expect.stringContaining('No Kiln'));
+});
+
 describe('an old count', () => {
   it('has its time in the lens', async () => {
     const { editor } = await start(asContext, 'mail.yaml');
@@ -249,6 +284,18 @@ describe('an old count', () => {
     await editor.look();
     expect(await editor.hover('mail.yaml', 'app: mail')).toMatch(/^(?!.*2 of 3).*Matches: /s);
   });
+});
+
+it('keeps both the names and the count of a sample in a hover, although they differ', async () => {
+  const cluster = new Cluster();
+  for (let i = 0; i < 40; i++) cluster.pods.set(`mail-new-${i}`, 'mail');
+  const source = await asDemo(cluster);
+  const settings = { 'completion.exactUpTo': 0, 'completion.sampleObjects': 10 };
+  const editor = await Editor.start(tempFolder(FILES), settings);
+  await source.connect(editor.client);
+  await editor.open('mail.yaml');
+  await editor.look();
+  expect(await editor.hover('mail.yaml', 'app: mail')).toMatch(/sample.*Matches: /s);
 });
 
 describe('a backup', () => {

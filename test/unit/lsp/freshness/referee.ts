@@ -29,7 +29,7 @@ const TABS = ['mail.yaml', 'silo.yaml', 'barn.yaml', 'queries.etcdlist'] as cons
 const RUNS: Record<string, Partial<ListQuery>> = {
   'Run of a full name': { resource: 'kilns.pottery.example' },
   'Run of a short name': { resource: 'kl' },
-  'Run with a field': { resource: 'kilns.pottery.example', fieldSelector: 'spec.glaze=' },
+  'Run with a field': { resource: 'kilns.pottery.example', fieldSelector: 'spec.glaze=red' },
   'Run with rows': { labelSelector: 'tier=back' },
   'Run without rows': { labelSelector: 'app=mail,tier=front' },
 };
