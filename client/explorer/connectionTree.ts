@@ -64,16 +64,14 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   private async refreshRows(): Promise<void> {
     const { status } = this.setup.status;
 
-    // If the probe fails, the rows that are read next say why.
-    if (status.state === 'connected' && status.source.kind === 'context') {
-      await this.setup.lsp
+    if (status.state === 'connected') {
+      // This brings the status and the open files up to date. If it fails, the rows say why.
+      const probing = this.setup.lsp
         .request('etcdList/probe', { handle: this.handle })
         .catch(() => undefined);
-    }
 
-    // This brings the members' errors and the open files up to date. The rows need not wait for it.
-    if (status.state === 'connected' && status.source.kind !== 'context') {
-      this.setup.lsp.request('etcdList/probe', { handle: this.handle }).catch(() => undefined);
+      // A context's rows need its new login and metrics.
+      if (status.source.kind === 'context') await probing;
     }
 
     this.stored = undefined;

@@ -36,7 +36,7 @@ import { Explainer } from './explain/explainer';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { TokenInspector } from './tokens/inspector';
 import { Latest } from './latest';
-import { NameSuggestions } from './query/names';
+import { countRefreshes, NameSuggestions } from './query/names';
 import { Outputs } from './export/outputs';
 import {
   handleOfRun,
@@ -153,10 +153,12 @@ export class Controller {
   /** Refreshes the check, the token and Explain after the connection or the query changes. */
   private refreshAfterChange(state: PanelState, previous: PanelState): void {
     const isOther = state.connectionNumber !== previous.connectionNumber;
+    const isRefreshed = countRefreshes(state.status) > countRefreshes(previous.status);
     const { resource, namespace } = previous.query;
     if (previous.run && !state.run) this.watcher.stop();
     if (isOther) this.selectors.cancel();
-    if (isOther) this.checks.request(state.query, true);
+    if (isOther || isRefreshed) this.checks.request(state.query, true);
+    if (isRefreshed && state.unmatched.length > 0) this.selectors.checkMatches(true);
     if (isOther || state.query.resource !== resource || state.query.namespace !== namespace) {
       this.inspector.askAgain();
     }

@@ -1,4 +1,5 @@
 /** Names to offer while typing: of resources, namespaces and keys. */
+import type { ConnectionStatus } from '#protocol/connections/status';
 import { takeHandle } from '#protocol/messages/handle';
 import type { KeyEntry } from '#protocol/messages/explorer';
 import type { ResourceEntry } from '#protocol/model';
@@ -6,6 +7,9 @@ import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { Store } from '../store';
 
 export type NameKind = 'resources' | 'namespaces';
+
+export const countRefreshes = (status: ConnectionStatus): number =>
+  status.state === 'connected' ? (status.refreshes ?? 0) : 0;
 
 export class NameSuggestions {
   /** The connection that each kind was last loaded from, and the number of its refreshes. */
@@ -27,7 +31,7 @@ export class NameSuggestions {
   async offer(what: NameKind, entered: boolean): Promise<void> {
     const { store, asked, failed } = this;
     const { connectionNumber, status } = store.state;
-    const source = [connectionNumber, status.state === 'connected' && status.refreshes].join();
+    const source = [connectionNumber, countRefreshes(status)].join();
     const isAgain = asked[what] === source;
     if (isAgain && !(entered && failed.has(what))) return;
     if (what === 'namespaces' && status.state !== 'connected') return;
