@@ -118,6 +118,7 @@ describe.skipIf(missing)('changes behind an open editor', () => {
       const code = workbench();
       const panel = await ListPanel.open(code);
       await panel.ask({ resource: 'kilns.pottery.example', namespace: 'shop' });
+      await panel.button('Run').click();
       const warning = panel.frame.getByText(/There is no resource/).first();
       await warning.waitFor();
 

@@ -379,6 +379,15 @@ describe.skipIf(noBrowser)('running a list', () => {
     expect(await shown.count()).toBe(1);
   });
 
+  it('shows a warning sign and "not ready" when a check of /readyz has failed', async () => {
+    await open();
+    const status = data.connected() as Extract<ConnectionStatus, { state: 'connected' }>;
+    panel.host.notify('status', { ...status, notReady: ['etcd'] });
+    await panel.page.locator('.dot.warning').waitFor();
+    const button = panel.page.getByRole('button', { name: /^Connection/ });
+    expect(await button.getAttribute('aria-label')).toBe('Connection: prod, not ready');
+  });
+
   it('shows a warning sign and "unreachable" when etcd does not answer', async () => {
     await open();
     const button = panel.page.getByRole('button', { name: /^Connection/ });

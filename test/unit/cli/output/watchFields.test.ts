@@ -130,6 +130,11 @@ it('prints no line for a deletion', async () => {
   expect((await watch(await startContext([[FIRST]], [[deletion, LAST]]), [])).lines).toEqual([]);
 });
 
+it('prints no line for the first change of an object that was not listed', async () => {
+  const source = await startContext([[]], [[...CHANGES.slice(0, 2), LAST]]);
+  expect((await watch(source, [])).lines).toEqual([LINES[1]]);
+});
+
 it('prints no line for a value that is no object', async () => {
   const put = (key: string, value: string): unknown => etcd.store.put(utf8(key), utf8(value));
   const etcd = await startDemoEtcd({

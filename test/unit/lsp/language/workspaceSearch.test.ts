@@ -57,6 +57,11 @@ describe('the limits of a search', () => {
     },
   );
 
+  it('does not take the files beyond a limit for new ones', async () => {
+    const { files } = await search(MIXED, { files: 2 });
+    expect(await files.findChanges()).toEqual([]);
+  });
+
   it('is finished again when a new folder that was too large is gone', async () => {
     const { root, files, changed } = await search({}, { files: 1 });
     renameSync(tempFolder({ 'out/a.json': '{}', 'out/b.json': '{}' }) + '/out', join(root, 'out'));
