@@ -301,7 +301,11 @@ export const MOVES: Readonly<Record<string, Move>> = {
     act: ({ controller }) => controller.store.dispatch({ type: 'pin', isOn: true }),
   },
   'run in larger pages': cheaper('largerPages'),
-  'run in pages': cheaper('pages'),
+  'run in pages': {
+    ...cheaper('pages'),
+    // Explain suggests pages only for a list without a limit.
+    isOffered: (editor) => hasRow(editor) && editor.state.run?.query.limit === '',
+  },
   'run in one namespace': cheaper('oneNamespace'),
   'compare ways to read': {
     isOffered: (editor) => isOnEtcd(editor) && hasRow(editor) && isComplete(editor),
