@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { findResource } from '#engine/kube/resources/resources';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { requireOrSkip } from '#test/requireOrSkip';
-import { APPS, FILE_KINDS, NAMESPACE, validLines, type TypedLine } from '#test/vscode/typedLines';
+import { APPS, FILE_KINDS, NAMESPACE, validLines } from '#test/vscode/typedLines';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
@@ -39,11 +39,18 @@ function drawLines(round: number) {
   }));
 }
 
+/** Tab accepts `first` at the end of `typed`. */
+const ACCEPTED = [
+  { typed: 'kubectl get cm', first: 'configmaps', wanted: 'kubectl get configmaps' },
+  { typed: 'kubectl get ns', first: 'namespaces', wanted: 'kubectl get namespaces' },
+  { typed: 'kubectl get po -l app=ca', first: 'cart', wanted: 'kubectl get po -l app=cart' },
+].map((each) => ({ ...each, name: `${each.first}.etcdlist` }));
+
 const [OFFLINE, CONNECTED] = [drawLines(0), drawLines(1)];
 const files = {
   ...Object.fromEntries([...OFFLINE, ...CONNECTED].map(({ name, above }) => [name, above])),
   'chart/Chart.yaml': 'apiVersion: v2\nname: a\nversion: 1.0.0\n',
-  'offers.etcdlist': '',
+  ...Object.fromEntries(ACCEPTED.map(({ name }) => [name, ''])),
 };
 
 async function openAtEnd(code: Workbench, name: string): Promise<void> {
@@ -52,17 +59,18 @@ async function openAtEnd(code: Workbench, name: string): Promise<void> {
   await code.page.keyboard.press('Control+End');
 }
 
-/** Saves the open file, and returns its text once that is no longer `before`. */
-async function save(code: Workbench, name: string, before: string): Promise<string> {
+/** Types `;` where the cursor is, and returns the saved text before it. The mark shows that all keys have arrived. */
+async function textBeforeCursor(code: Workbench, name: string): Promise<string> {
   const saved = (): string => readFileSync(join(code.folder.path, name), 'utf8');
+  await code.page.keyboard.type(';');
   await code.page.keyboard.press('Control+S');
-  await expect.poll(saved).toSatisfy((text) => text !== before && text !== '');
-  return saved();
+  await expect.poll(saved).toMatch(/;$/);
+  return saved().slice(0, -1);
 }
 
 async function expectKept(
   code: Workbench,
-  { name, above, line, pace }: TypedLine & (typeof OFFLINE)[number],
+  { kind, name, above, line, pace }: (typeof OFFLINE)[number],
 ): Promise<void> {
   const { keyboard } = code.page;
   await openAtEnd(code, name);
@@ -72,7 +80,11 @@ async function expectKept(
   // The pause is the user's. The line must stay as typed after any pause.
   await keyboard.press('Shift', { delay: pace.beforeEnter });
   await keyboard.press('Enter');
-  expect((await save(code, name, above)).trimEnd()).toBe(above + line);
+
+  // In other languages than ours, Enter may only close the list.
+  const text = await textBeforeCursor(code, name);
+  expect(text.trimEnd()).toBe(above + line);
+  if (kind === 'query') expect(text).toBe(`${above}${line}\n`);
 }
 
 const missing =
@@ -126,20 +138,12 @@ describe.skipIf(missing)('typing', () => {
 
     it.each(CONNECTED)('keeps $line in $name, connected', (each) => expectKept(workbench(), each));
 
-    it('accepts the best offer of a query file with Tab', async () => {
+    it.each(ACCEPTED)('accepts $first with Tab', async ({ name, typed, first, wanted }) => {
       const code = workbench();
-      await openAtEnd(code, 'offers.etcdlist');
-      let saved = '';
-      for (const [query, first, wanted] of [
-        ['kubectl get cm', 'configmaps', 'kubectl get configmaps'],
-        ['kubectl get ns', 'namespaces', 'kubectl get namespaces'],
-        ['kubectl get po -l app=ca', 'cart', 'kubectl get po -l app=cart'],
-      ] as const) {
-        await offer(query, first);
-        await code.page.keyboard.press('Tab');
-        saved = await save(code, 'offers.etcdlist', saved);
-        expect(saved).toBe(wanted);
-      }
+      await openAtEnd(code, name);
+      await offer(typed, first);
+      await code.page.keyboard.press('Tab');
+      expect(await textBeforeCursor(code, name)).toBe(wanted);
     });
 
     it('offers only resources that the API server lists', async () => {
