@@ -56,19 +56,20 @@ const SELECTORS = [
   ),
 ] as const;
 
-const commands = (verb: string): string[] =>
-  SELECTORS.map(([resource, kind, text]) => {
+const commands = (verb: string): string[] => [
+  ...RESOURCES.map((name) => `kubectl ${verb} ${name}`),
+  ...NAMESPACES.map((name) => `kubectl ${verb} pods -l app=web -n ${name}`),
+  ...SELECTORS.map(([resource, kind, text]) => {
     const flag = kind === 'label' ? '-l' : '--field-selector';
     return `kubectl ${verb} ${resource} -n ${NAMESPACE} ${flag} ${text}`;
-  });
+  }),
+];
 
 const lines = (kind: FileKind, above: string, all: readonly string[]): TypedLine[] =>
   all.map((line) => ({ kind, above: WORDS + above, line }));
 
 function queryLines(): TypedLine[] {
   return lines('query', '', [
-    ...RESOURCES.map((name) => `kubectl get ${name}`),
-    ...NAMESPACES.map((name) => `kubectl get pods -n ${name}`),
     ...FLAGS.map((flag) => `kubectl get pods ${flag}`),
     ...commands('get'),
   ]);

@@ -213,6 +213,7 @@ function toCompletionItem(
   const written = isQuoted ? text : spellings;
 
   // Editors rank by the filter, in which `cm` would fit other resources better than `configmaps`.
+  // A longer name, such as `deployments.apps`, needs no completion.
   const isAbbreviated = typed.length <= text.length && aliases?.includes(typed.toLowerCase());
   return [
     {

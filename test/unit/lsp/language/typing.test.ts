@@ -54,7 +54,7 @@ const WIDGETS = {
 };
 const FORBIDDEN = { kind: 'Status', code: 403, reason: 'Forbidden' };
 
-async function startEditor(isConnected: boolean, { mayReadCrds = true } = {}) {
+async function startEditor(isConnected: boolean, { mayReadCrds = true, failedGroup = '' } = {}) {
   let requests: readonly { readonly url?: string | undefined }[] = [];
   const client = await startClient({}, inProcessThread());
   onTestFinished(() => client.stop());
@@ -67,6 +67,7 @@ async function startEditor(isConnected: boolean, { mayReadCrds = true } = {}) {
     const cluster = await startFakeCluster(objects, {}, ({ pathname }) => {
       if (pathname === '/version') return [200, { gitVersion: 'v1.34.3' }];
       if (pathname.endsWith(WIDGETS_PATH)) return mayReadCrds ? [200, WIDGETS] : [403, FORBIDDEN];
+      if (pathname === `/apis/${failedGroup}/v1`) return [403, FORBIDDEN];
 
       const isUnserved = UNSERVED.some((group) => pathname === `/apis/${group}/v1`);
       return isUnserved ? [200, { resources: [] }] : undefined;
@@ -180,6 +181,24 @@ it.each([
   expect((await offers(text, 'yamlQuery'))[0]).toBe(first);
 });
 
+it('does not offer to drop the group that was typed after a resource', async () => {
+  const { offers } = await startEditor(false);
+  expect(await offers('kubectl get deployments.apps')).not.toContain('kubectl get deployments');
+});
+
+it.each([
+  [
+    'manifest',
+    'apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec:\n  selector:\n    matchEx‸',
+  ],
+  ['script', 'kubectl get pods -n $NAMESP‸'],
+  ['script', 'echo kubectl get pods -n prod‸'],
+  ['script', 'kubectl get pods | grep Runn‸'],
+] as const)("leaves the file's words to the editor in the %s %j", async (kind, marked) => {
+  const { list } = await startEditor(false);
+  expect((await list(kind, marked)).items).toEqual([]);
+});
+
 describe('offers on a cluster', () => {
   it('begin with the resource of a short or singular name', async () => {
     const { offers } = await startEditor(true);
@@ -208,12 +227,31 @@ describe('offers on a cluster', () => {
     ]);
   });
 
+  it('keep the resources that every cluster has, if the discovery of their group fails', async () => {
+    const { offers } = await startEditor(true, { failedGroup: 'networking.k8s.io' });
+    await expect.poll(() => offers('kubectl get widg')).not.toEqual([]);
+    const all = await offers('kubectl get ');
+    expect(all).toContain('kubectl get ingresses');
+    expect(all).not.toContain('kubectl get servicecidrs');
+  });
+
   it("have a CRD's selectable fields", async () => {
     const { fields, offers } = await startEditor(true);
     await expect.poll(() => fields('widgets', '')).toContain('spec.color');
     const query = 'kubectl get widgets --field-selector spec.c';
     expect(await offers(query)).toEqual([`${query}olor`]);
     expect(await fields('pods', 'spec.col')).toEqual([]);
+  });
+
+  it("read a definition only for the names of a custom resource's fields", async () => {
+    const { fields, offers, requests } = await startEditor(true);
+    await expect
+      .poll(() => offers('kubectl get widg'))
+      .toEqual(['kubectl get widgets.example.com']);
+    const sent = requests.length;
+    await fields('widgets', 'spec.color=');
+    expect(await fields('jobs', 'status.')).toEqual(['status.successful']);
+    expect(requests.slice(sent).map(({ url }) => url)).toEqual([]);
   });
 
   it('ask for a forbidden CRD only once', async () => {

@@ -16,8 +16,10 @@ export function checkTextSelectors(collector: DiagnosticCollector, document: Lin
         checkTextSelector(collector, found.text, found, document.fields);
       } else reportUnquotedSelector(collector, found);
     },
-    (span, message) => collector.addNotChecked(span, message),
-    (span, message) => collector.add(span, 'no-effect', message),
+    {
+      notChecked: (span, message) => collector.addNotChecked(span, message),
+      pasted: (span, message) => collector.add(span, 'no-effect', message),
+    },
   );
 }
 

@@ -52,16 +52,17 @@ export function mayContainTextSelectors(text: string): boolean {
 interface Visitors {
   readonly visit: (found: Omit<TextSelector, 'isInFlow'>) => void;
   /** Called for each part that is not fully checked. */
-  readonly notChecked: (span: Span, message: string) => void;
+  readonly notChecked?: (span: Span, message: string) => void;
   /** Called for a typographic dash or space in a kubectl command. */
-  readonly pasted: (span: Span, message: string) => void;
+  readonly pasted?: (span: Span, message: string) => void;
+  /** Called for each argument of kubectl in a script, unless a variable or a template may change it. */
+  readonly argument?: (span: Span) => void;
 }
 
 export function findTextSelectors(
   tree: YamlTree,
   visit: (found: TextSelector) => void,
-  notChecked: Visitors['notChecked'] = () => undefined,
-  pasted: Visitors['pasted'] = () => undefined,
+  others: Omit<Visitors, 'visit'> = {},
 ): void {
   const ahead: { readonly node: unknown; readonly isInFlow: boolean }[] = [
     { node: tree.root().node, isInFlow: false },
@@ -74,8 +75,7 @@ export function findTextSelectors(
     const visitors = (value: unknown): Visitors => ({
       visit: (found) =>
         visit({ ...found, isInFlow: isInFlow || (isSeq(value) && value.flow === true) }),
-      notChecked,
-      pasted,
+      ...others,
     });
     const below = isMap(node) ? visitMap(tree, node, visitors) : node.items;
     for (const each of below) ahead.push({ node: each, isInFlow });
@@ -207,13 +207,14 @@ function markTemplated(tree: YamlTree, word: ShellWord, inDocument: Span): Shell
 /** Longer scripts are generated. */
 export const MAX_SCRIPT_LENGTH = 200_000;
 
-function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }: Visitors): void {
+function visitScript(tree: YamlTree, node: Scalar, visitors: Visitors): void {
+  const { visit, notChecked, pasted, argument } = visitors;
   const { value } = node;
   if (typeof value !== 'string' || !/(?:kubectl|\boc)"?\s|\$\{?KUBECTL\b/.test(value)) return;
 
   const span = nodeSpan(node) ?? { start: 0, end: 0 };
   if (value.length > MAX_SCRIPT_LENGTH) {
-    notChecked(span, SCRIPT_TOO_LONG);
+    notChecked?.(span, SCRIPT_TOO_LONG);
     return;
   }
 
@@ -240,12 +241,20 @@ function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }
     }
   }
 
-  const inKubectl = read.flatMap((words) => {
+  for (const words of read) {
     const at = kubectlIndex(words);
-    return at < 0 ? [] : pastedTextDiagnostics(mapped.text, words.slice(at));
-  });
-  for (const found of inKubectl) pasted(mapped.toDocument(found.span), found.message);
-  if (!isWhole) notChecked(span, SCRIPT_TOO_DEEP);
+    if (at < 0) continue;
+
+    for (const found of pastedTextDiagnostics(mapped.text, words.slice(at))) {
+      pasted?.(mapped.toDocument(found.span), found.message);
+    }
+
+    for (const word of words.slice(at + 1)) {
+      if (word.isCertain) argument?.(mapped.toDocument(word.span));
+    }
+  }
+
+  if (!isWhole) notChecked?.(span, SCRIPT_TOO_DEEP);
 }
 
 /** Maps spans in the shell's text to the document; without `shell`, they need no mapping. */

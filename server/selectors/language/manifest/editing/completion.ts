@@ -161,13 +161,23 @@ export class CompletionFinder {
       });
     }
 
-    if (this.found === undefined && mayContainTextSelectors(tree.text)) {
-      findTextSelectors(tree, ({ kind, text, target, unquoted }) => {
-        if (unquoted === undefined) this.inText(kind, text, target);
-      });
-    }
-
+    if (this.found === undefined && mayContainTextSelectors(tree.text)) this.inTexts();
     return this.found;
+  }
+
+  /** Looks at the selectors that are written as text, and at kubectl's other arguments. */
+  private inTexts(): void {
+    const args: Span[] = [];
+    findTextSelectors(
+      this.tree,
+      ({ kind, text, target, unquoted }) => {
+        if (unquoted === undefined) this.inText(kind, text, target);
+      },
+      { argument: (span) => args.push(span) },
+    );
+
+    // Enter must not turn `-n prod` into a longer word of the file.
+    if (args.some((span) => this.isIn(span))) this.offerNothing();
   }
 
   /**
@@ -336,7 +346,7 @@ export class CompletionFinder {
     target: SelectorTarget,
   ): void {
     const plain = mapped && this.textAtCursor(mapped);
-    this.besideTemplate(mapped, target);
+    this.besideTemplate(mapped);
     if (mapped === undefined || plain === undefined) return;
 
     const cursorAt = kind === 'label' ? labelCursorAt : fieldCursorAt;
@@ -356,7 +366,7 @@ export class CompletionFinder {
   private complete(node: YamlNode | undefined, { isKey, layout, ...wanted }: Completion): void {
     const mapped = this.tree.mappedText(node);
     const plain = mapped && this.textAtCursor(mapped);
-    if (wanted.kind === 'labelValue') this.besideTemplate(mapped, wanted.target);
+    if (wanted.kind === 'labelValue') this.besideTemplate(mapped);
     if (mapped === undefined || plain === undefined) return;
 
     // After a key's colon comes Enter, which would accept the first item.
@@ -379,11 +389,16 @@ export class CompletionFinder {
     };
   }
 
-  /** A value that a template partly writes gets no choices, which keeps the file's words out of it. */
-  private besideTemplate(mapped: MappedText | undefined, target: SelectorTarget): void {
+  /** Offers nothing in a value that a template partly writes. */
+  private besideTemplate(mapped: MappedText | undefined): void {
     if (!mapped?.text.includes(CURSOR_MARK)) return;
-    if (!this.tree.overlapsTemplate(documentSpan(mapped))) return;
 
+    if (this.tree.overlapsTemplate(documentSpan(mapped))) this.offerNothing();
+  }
+
+  /** Unlike no context at all, one without choices keeps the file's words out. */
+  private offerNothing(): void {
+    const target = { resource: undefined, namespace: undefined };
     const nothing = { typed: '', key: '', alreadyUsed: [], choices: [] };
     const span = { start: this.at, end: this.at };
     this.found ??= { ...nothing, kind: 'choice', span, target, encoding: 'word' };

@@ -24,6 +24,9 @@ function spot(
   );
 }
 
+/** We offer nothing, and keep the file's words out. */
+const NO_CHOICES = ['choice', '', '', ''];
+
 const HEAD = 'apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {namespace: web}\n';
 const policy = (lines: string): string => `${HEAD}spec:\n  podSelector:\n${lines}`;
 
@@ -76,6 +79,7 @@ describe('completion context in a selector', () => {
     '    matchLabels:\n      app: web # a|bc\n',
     '    matchLabels:\n      app: web\n        |\n',
     '    matchLabels:\n      app: {{ .V|alues }}\n',
+    '    matchLabels:\n      x-{{ .Values }}-a|: web\n',
     '    matchExpressions:\n    - |\n',
     '    matchExpressions:\n    - ke|y: a\n',
   ])('returns no context at %j', (lines) => {
@@ -84,7 +88,7 @@ describe('completion context in a selector', () => {
 
   it('has no choices in a value that a template partly writes', () => {
     const lines = '    matchLabels:\n      app: x-{{ .Values }}-|\n';
-    expect(spot(policy(lines))).toEqual(['choice', '', '', '']);
+    expect(spot(policy(lines))).toEqual(NO_CHOICES);
   });
 
   it('returns the target, the entries in use, the choices and the quoting style', () => {
@@ -218,10 +222,10 @@ describe('completion context in a string selector', () => {
     ['run: >\n  kubectl get pods\n  -l "app=w|eb" -A\n', ['labelValue', 'web', 'w', 'app']],
     ['run: kubectl get pods -l "$A|"', undefined],
     ['run: |\n  kubectl get pods -l "app=x|"', ['labelValue', 'x', 'x', 'app']],
-    ['run: |\n  kubectl get pods -l "app=x"|', undefined],
-    ["run: |\n  kubectl get pods -l 'app=x'|", undefined],
-    ['run: |\n  kubectl get pods -l app="x"|', undefined],
-    ['run: |\n  kubectl get pods --field-selector "a=x"|\n', undefined],
+    ['run: |\n  kubectl get pods -l "app=x"|', NO_CHOICES],
+    ["run: |\n  kubectl get pods -l 'app=x'|", NO_CHOICES],
+    ['run: |\n  kubectl get pods -l app="x"|', NO_CHOICES],
+    ['run: |\n  kubectl get pods --field-selector "a=x"|\n', NO_CHOICES],
     ['labelSelector: "app=x"|', undefined],
     ["labelSelector: 'app=x'|", undefined],
     ["labelSelector: 'app='|", undefined],
