@@ -164,7 +164,7 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       await code.quickInput.getByText(/^Password of etcd user "raeder"/).waitFor();
       await code.answer('battery');
       await code.quickInput.getByText(/^That user or password was refused/).waitFor();
-      await pictures(code, 'a refused login');
+      await code.screenshot('a refused login');
       await code.quickInput.getByRole('button', { name: /^Back/ }).click();
       await field(code, 'Connection: User', 'raeder');
       await code.answer('reader');

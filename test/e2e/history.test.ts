@@ -4,7 +4,7 @@ import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer'
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { expand, pictures, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { editorShows } from './support/parts';
+import { dialog, editorShows } from './support/parts';
 
 function deployment(
   name: string,
@@ -117,9 +117,11 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await diff.getByText('changed)').first().waitFor();
       expect(await diff.innerText()).not.toContain(btoa('second'));
       await code.screenshot('secret');
-      const offer = await code.notification(/Values of shop\/login are masked/);
-      await offer.getByRole('button', { name: 'Reveal values' }).click();
-      await diff.getByText(btoa('second')).first().waitFor();
+      await code.notification(/Values of shop\/login are masked/);
+      await diff.locator('.modified .view-line').first().click();
+      await code.palette('etcd LIST: Reveal Secret values');
+      for (const password of ['first', 'second'])
+        {await diff.getByText(btoa(password)).first().waitFor();}
     });
 
     it('shows more than the last 20 changes on request', async () => {
@@ -174,6 +176,27 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await cell.click();
       await editorShows(code, 'can delete its data');
       await code.screenshot('open volume');
+    });
+
+    it('asks once for each job in a large database, and recovers the Secret that was replaced', async () => {
+      const code = workbench();
+      await code.palette('View: Close All Editors');
+      await etcd.writer.put(...secret('lost'));
+      await etcd.writer.delete(secret('')[0]);
+      await etcd.writer.put(...secret('made again'));
+      for (let n = 0; n < 30; n++) await etcd.writer.put('/large', 'x'.repeat(1_000_000));
+      const search = dialog(code).getByRole('button', { name: 'Search' });
+      await rowMenu(code, /^staging/, 'Show deleted objects', search);
+      await code.screenshot('question before a replay');
+      await search.click();
+      const deleted = /^Revision \d+ deleted .*shop\/login/;
+      await rowMenu(code, deleted, 'Show manifests for recovery', search);
+      await search.click();
+      await code.choose(/Include Secrets/);
+      await editorShows(code, '# Printed 1 of 1 object');
+      await code.page.keyboard.press('Control+End');
+      await editorShows(code, btoa('lost'));
+      await code.palette('View: Revert and Close Editor');
     });
   });
 });

@@ -44,8 +44,14 @@ it.each([
   ['probe', 0, /does not show its version and size.* - unknown RangeStream: supported/],
   ['usage', 0, /size unknown, since this user may not ask/],
   ['usage --exact', 2, /asks before it reads a database of unknown size/],
-  ['history configmaps -n a --deleted', 0, /lost/],
-  ['recover configmap lost -n a', 0, /name: lost/],
+  ['history configmaps -n a --deleted', 1, /were not searched.*--yes/],
+  ['history configmaps -n a --deleted --yes', 0, /lost/],
+  [
+    'recover configmap lost -n a',
+    1,
+    /^(?!.*older snapshot).*in the revisions that were searched.*--yes/,
+  ],
+  ['recover configmap lost -n a --yes', 0, /name: lost/],
 ])('runs %s without the status', async (command, wantedCode, wantedText) => {
   const { code, text } = await run(command);
   expect(text).toMatch(wantedText);

@@ -24,17 +24,21 @@ const REASONS: Readonly<Record<Exclude<Reason, 'finished' | 'madeAgain'>, string
   defaultAccount: 'The settings of the default account',
 };
 
+const isSearchCut = (gaps: readonly Gap[]): boolean =>
+  gaps.some(({ kind }) => kind === 'unsearched');
+
 export function lacks(recovery: Recovery, options: AccountOptions, list: ListObjects): Item[] {
   const { plan, search } = recovery;
   const objectsOf = (kind: Gap['kind']): string =>
     list(search.gaps.flatMap((gap) => (gap.kind === kind && 'name' in gap ? [gap] : [])));
+  const searched = isSearchCut(search.gaps) ? 'the revisions that were searched' : 'the history';
   return [
     ...Object.entries(REASONS).map(([reason, text]) =>
       labelled(text, list(plan.entries.filter(({ why }) => why === reason))),
     ),
     ...extraFiles(recovery, options),
     labelled('The state before the deletion, which is compacted', objectsOf('compacted')),
-    labelled('Not found, now or in the history', objectsOf('notFound')),
+    labelled(`Not found, now or in ${searched}`, objectsOf('notFound')),
     ...outsideScope(recovery),
     labelled(
       'The older template of an unfinished rollout. The newest one will start on the old data',
@@ -121,7 +125,7 @@ function earlierDeletions(
   if (lacksHistory) lines.push('Earlier deletions are unknown, since kine does not show them.');
 
   // The obstacles name a search that is a gap.
-  if (unsearchedEarlier && !gaps.some(({ kind }) => kind === 'unsearched')) {
+  if (unsearchedEarlier && !isSearchCut(gaps)) {
     lines.push(`Earlier deletions are unknown. ${describeUnsearched(unsearchedEarlier, options)}`);
   }
 
@@ -181,7 +185,9 @@ export function obstacles({ search, plan }: Recovery, options: AccountOptions): 
   }
 
   for (const gap of search.gaps) {
-    if ('name' in gap) lines.add(`The history lacks what was asked for. ${tryOlder}`);
+    const isAbsent = gap.kind === 'notFound' && !isSearchCut(search.gaps);
+    if (isAbsent || gap.kind === 'compacted')
+      {lines.add(`The history lacks what was asked for. ${tryOlder}`);}
     if (gap.kind === 'unsearched') lines.add(describeUnsearched(gap.unsearched, options));
     if (gap.kind === 'noHistory') {
       lines.add('kine does not show deletions, so the file may lack objects. Use a backup.');
