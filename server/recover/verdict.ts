@@ -24,8 +24,15 @@ export function judgeRecovery(search: Omit<FoundObjects, 'objects'>, plan: Recov
     ...otherRoots,
     ...lostClaims,
   ];
-  return doubts.length > 0 || lacksNeeded(search) ? 'needsCheck' : 'complete';
+  const isDoubtful = doubts.length > 0 || lacksNeeded(search) || lacksConsent(search);
+  return isDoubtful ? 'needsCheck' : 'complete';
 }
+
+/** Whether a deleted claim or a replaced Secret may have gone unnoticed, since nobody agreed to a replay. */
+export const lacksConsent = ({
+  unsearchedEarlier,
+}: Pick<FoundObjects, 'unsearchedEarlier'>): boolean =>
+  unsearchedEarlier?.reason === 'notConfirmed';
 
 /** Whether the namespace of one named object has also lost a claim, or something that its Pods use. */
 export const lacksNeeded = ({ otherDeletions }: Pick<FoundObjects, 'otherDeletions'>): boolean =>

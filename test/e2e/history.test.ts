@@ -120,8 +120,9 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await code.notification(/Values of shop\/login are masked/);
       await diff.locator('.modified .view-line').first().click();
       await code.palette('etcd LIST: Reveal Secret values');
-      for (const password of ['first', 'second'])
-        {await diff.getByText(btoa(password)).first().waitFor();}
+      for (const password of ['first', 'second']) {
+        await diff.getByText(btoa(password)).first().waitFor();
+      }
     });
 
     it('shows more than the last 20 changes on request', async () => {

@@ -68,7 +68,9 @@ function describeOthers(
     ...printCommands([...needed, ...rest], options),
   ];
   if (unsearched) {
-    items.push("Skipped a long search for the namespace's other deletions. A snapshot shows them.");
+    items.push(
+      "Did not finish the search for the namespace's other deletions. A snapshot shows them.",
+    );
   }
 
   return items;

@@ -186,8 +186,10 @@ export function obstacles({ search, plan }: Recovery, options: AccountOptions): 
 
   for (const gap of search.gaps) {
     const isAbsent = gap.kind === 'notFound' && !isSearchCut(search.gaps);
-    if (isAbsent || gap.kind === 'compacted')
-      {lines.add(`The history lacks what was asked for. ${tryOlder}`);}
+    if (isAbsent || gap.kind === 'compacted') {
+      lines.add(`The history lacks what was asked for. ${tryOlder}`);
+    }
+
     if (gap.kind === 'unsearched') lines.add(describeUnsearched(gap.unsearched, options));
     if (gap.kind === 'noHistory') {
       lines.add('kine does not show deletions, so the file may lack objects. Use a backup.');

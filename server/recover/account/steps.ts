@@ -6,7 +6,7 @@ import { dns1123LabelErrors } from '#engine/kube/selectors/index';
 import type { Namesake, ObjectName } from '../found';
 import { JOBS, WORKLOADS } from '../planRecovery';
 import type { Recovery } from '../recover';
-import { builtInKindOf, isMissed, lacksNeeded } from '../verdict';
+import { builtInKindOf, isMissed, lacksConsent, lacksNeeded } from '../verdict';
 import { adviseRevision } from './lacks';
 import { labelled, MAX_NAMED, recoverIntoNewFile, STEP } from './wording';
 import type { AccountOptions, Item, Step } from './wording';
@@ -166,6 +166,9 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
   // In a namespace that was made again, `create` skips each object whose name is taken.
   const mayMeetNamesakes = hasNamespace && !hasAccount;
   let heading = 'Create the objects';
+  if (lacksConsent(recovery.search)) {
+    heading = 'First search for earlier deletions, as described above. Then create this file';
+  }
 
   // A workload or an operator that starts without its old claim gets an empty disk.
   if (lacksNeeded(recovery.search) && workloads.length + needs.definitions.length > 0) {

@@ -46,7 +46,7 @@ export async function findNamesakes(finder: StateFinder, state: State): Promise<
   const path = name.namespace === '' ? key.slice(0, key.lastIndexOf('/') + 1) : finder.root;
   const { writes, unsearched } = await finder.timeline.deletions(path, created);
   const exists = state.revision === finder.window.latest;
-  if (exists) finder.noteUnsearched(unsearched);
+  if (exists && unsearched) finder.noteUnsearched({ ...unsearched, reason: 'earlierObjects' });
 
   const others: State[] = [];
   for (const deletion of writes.filter((write) => write.key === key)) {

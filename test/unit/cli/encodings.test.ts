@@ -109,6 +109,13 @@ describe.each<[string, (text: string) => Buffer]>([
     expect(stderr).toMatch(/UTF-16 with(out)? a byte order mark/);
     expect(code).not.toBe(0);
   });
+
+  it('is named as the fault of a project file', async () => {
+    const folder = tempFolder({ 'a.yaml': 'a: b\n' });
+    writeFileSync(join(folder, '.etcd-list.yaml'), encode('failOn: error\n'));
+    const { code, stderr } = await runCommand(['lint', folder]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('without a byte order mark')]);
+  });
 });
 
 it.each([

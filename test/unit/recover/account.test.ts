@@ -427,6 +427,14 @@ it('says if earlier deletions are unknown', () => {
   expect(text([], { lacksHistory: true })).toMatch(/Deleted objects need a backup\.$/);
 });
 
+it('needs a check if nobody allowed the search for earlier deletions', () => {
+  const refused = { unsearchedEarlier: unsearched };
+  const tooLong = { unsearchedEarlier: { ...unsearched, reason: 'tooMany' } } as const;
+  expect(recoveryOf([web], refused).verdict).toBe('needsCheck');
+  expect(text([web], refused)).toContain('5. First search for earlier deletions');
+  expect(recoveryOf([web], tooLong).verdict).toBe('complete');
+});
+
 it('names the revisions that were not searched only once', () => {
   const gaps: Gap[] = [{ kind: 'unsearched', unsearched }];
   expect(text([web], { gaps, unsearchedEarlier: unsearched }).match(/not searched/g)).toHaveLength(

@@ -144,12 +144,12 @@ describe("the other deletions of a named object's namespace", () => {
     await web();
     const { verdict, text } = await run({ ...WEB, revision: store.revision });
     expect(verdict).toBe('complete');
-    expect(text).toContain('Skipped a long search');
+    expect(text).toContain('Did not finish the search');
     const ask = vi.fn(() => Promise.resolve(true));
     const confirmed = await run(WEB, { ask });
     expect(ask).toHaveBeenCalledTimes(1);
     expect(confirmed.verdict).toBe('needsCheck');
-    expect(confirmed.text).not.toContain('Skipped');
+    expect(confirmed.text).not.toContain('Did not finish');
   });
 });
 

@@ -1,5 +1,6 @@
 /** A value of the project file. Each method checks its type, and reports a wrong one at its place. */
 import { isAlias, isMap, isScalar, isSeq, parseDocument } from 'yaml';
+import { isUnmarkedUtf16, UNMARKED_UTF16 } from '#common/files/decodedText';
 import { nearest } from '#common/input/nearest';
 import { clipped } from '#common/text/shorten';
 import { changeFixes, diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
@@ -20,6 +21,11 @@ export class YamlField {
     const empty = new YamlField(null, problems);
     if (written.length > MAX_PROJECT_BYTES) {
       empty.report('This file is too large.');
+      return empty;
+    }
+
+    if (isUnmarkedUtf16(written)) {
+      empty.report(`This file ${UNMARKED_UTF16}.`);
       return empty;
     }
 

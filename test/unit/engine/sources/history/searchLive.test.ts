@@ -119,7 +119,8 @@ describe('a long past', () => {
         return Promise.resolve({ kvs, count: 0n, more: false, revision, bytes: 0, endpoint: '' });
       },
     });
-    const status = () => Promise.resolve({ version: '3.6.0', dbSizeInUseBytes } as MemberStatus);
+    const sizes = { dbSizeBytes: 1_000_000_000n, dbSizeInUseBytes };
+    const status = () => Promise.resolve({ version: '3.6.0', ...sizes } as MemberStatus);
     const search = { ...searchOfApp(), ...more };
     const { unsearched } = await searchLive({ ...reader, status }, search);
     return [unsearched?.reason, search.cost.replayedRevisions];
@@ -134,12 +135,16 @@ describe('a long past', () => {
     expect(await searchIn(6000, { confirmed: true })).toEqual([undefined, 500 + 5000 + 6000]);
   });
 
-  const LARGE = 25_000_001n;
+  const LARGE = 12_000_001n;
 
   it('needs the agreement for any replay in a large database', async () => {
     expect(await searchIn(1000, {}, LARGE - 1n)).toEqual([undefined, 500 + 1000]);
     expect(await searchIn(1, {}, LARGE)).toEqual(['notConfirmed', 0]);
     expect(await searchIn(0, {}, LARGE)).toEqual([undefined, 0]);
+  });
+
+  it("takes the file's size if etcd does not report the bytes in use", async () => {
+    expect(await searchIn(1, {}, 0n)).toEqual(['notConfirmed', 0]);
   });
 
   it.each([
