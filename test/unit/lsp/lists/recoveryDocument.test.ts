@@ -64,6 +64,15 @@ it('returns the latest state of an object for revision 0', async () => {
   expect(manifestsIn(text)).toMatchObject([{ data: { state: 'new' } }]);
 });
 
+it('points to the deleted objects for revision 0 if the name had other content', async () => {
+  const { put, remove, recover } = await start();
+  put('ConfigMap', 'a', { data: { state: 'old' } });
+  const deleted = await remove(keyOf('ConfigMap', 'a'));
+  put('ConfigMap', 'a', { data: { state: 'new' } });
+  const { text } = await recover({ ...deleted, revision: 0 });
+  expect(text).toMatch(/^# Printed nothing[^]*use "Show deleted objects"/);
+});
+
 it('returns all of a deleted namespace, and its Secrets only on request', async () => {
   const { put, remove, recover } = await start();
   put('Secret', 'login', { data: { password: btoa('hunter2') } });

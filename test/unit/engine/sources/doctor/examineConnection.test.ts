@@ -192,6 +192,12 @@ it('prints no command that grants access to all Secrets', async () => {
   expect(fix).not.toContain('etcdctl');
 });
 
+it('does not pass the user if etcd denies a read, and does not confirm the user', async () => {
+  const range = () => Promise.reject(etcdRefusals.denied);
+  const { checks } = await diagnosed(await serving({ ...healthy, range }));
+  expect(checks.find(({ name }) => name === 'User')?.outcome).toBe('skipped');
+});
+
 it('does not pass the user or the alarms if etcd did not answer those checks', async () => {
   const fail = (code: number, details: string) => () => {
     throw Object.assign(new Error(details), { code, details });

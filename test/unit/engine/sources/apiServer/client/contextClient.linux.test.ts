@@ -1002,6 +1002,16 @@ describe('over TLS', () => {
       expect(sent().at(-1)).toBe('Bearer other');
     });
 
+    it('sends no token if the file goes missing before the first login', async () => {
+      const { file, sent } = await start({ tokenFile: 'token' });
+      const get = open();
+      await expect(get()).rejects.toThrow();
+      write('.kube/token', 'new');
+      rmSync(file);
+      await expect(get()).rejects.toThrow(KubeconfigChangedError);
+      expect(sent()).toEqual([]);
+    });
+
     it("renews the token of a Pod's service account while the file is missing", async () => {
       const path = 'var/run/secrets/kubernetes.io/serviceaccount/token';
       const { file } = await start({ tokenFile: write(path, 'old') });
