@@ -445,6 +445,7 @@ describe('an untrusted workspace', () => {
     'etcdList/importConnection',
     'etcdList/diagnose',
     'etcdList/probe',
+    'etcdList/renameConnection',
     'etcdList/namespaces',
     'etcdList/storedResources',
     'etcdList/keyLevel',
