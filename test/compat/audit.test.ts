@@ -314,6 +314,23 @@ describe('audit of an incident', () => {
   });
 });
 
+it('audit counts what the watch cache scanned, and remarks on a selector that cannot match', async () => {
+  const requestURI = '/api/v1/pods?labelSelector=tier%3Ddb,tier%3Dweb';
+  const log = [0, 60].map((at) => `${JSON.stringify(sent('sweeper', at, { requestURI }))}\n`);
+  const args = ['audit', '-', '--keys=pods=2000', '--kubernetes-version=1.34', '-ojson'];
+  const report = jsonOf(await run(args, log.join('')));
+  expect(report).toMatchObject({ callers: [{ scanned: 4000 }], groups: [{ scanned: 4000 }] });
+  expectShape(report, { callers: [{ rows: [{ remark: 'string' }] }] });
+});
+
+it('audit marks a later page that either the watch cache or etcd may have served', async () => {
+  const token = JSON.stringify({ v: 'meta.k8s.io/v1', rv: 7, start: 'shop/web\0' });
+  const requestURI = `/api/v1/pods?limit=500&continue=${Buffer.from(token).toString('base64url')}`;
+  const log = `${JSON.stringify(sent('pager', 0, { requestURI }))}\n`;
+  const report = jsonOf(await run(['audit', '-', '--kubernetes-version=1.34', '-ojson'], log));
+  expect(report).toMatchObject({ groups: [{ mayReadEtcd: true }] });
+});
+
 it('audit names the workload and the FlowSchema of requests that get 429', async () => {
   const user = {
     username: 'system:serviceaccount:shop:till',

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
 import { startFakeCluster, type Override } from '#test/apiServer/fakeCluster';
 import { makeCertificates } from '#test/network/certificates';
-import { namespace, service } from '#test/objects/kubeObjects';
+import { namespace, object, pod, service } from '#test/objects/kubeObjects';
 import { cli } from '#test/processes/cli';
 import * as contract from './contract';
 import { expectShape, words } from './shape';
@@ -103,6 +103,28 @@ it('says otherServer in the receipt and in explain for an aggregated API', async
   const { stderr } = await run('get crates --receipt=json');
   expect(recordsOf(stderr)['apiServer']).toMatchObject({ workedOut: { why: 'otherServer' } });
   expect(jsonOf(await run('explain crates -ojson'))).toMatchObject({ way: 'otherServer' });
+});
+
+it('get --contains prints the matches, and counts the objects that the server sent', async () => {
+  const { kubeconfig } = await startFakeCluster([pod('web', { app: 'nginx' }), pod('db', {})]);
+  const args = words('get pods -A --contains=nginx -oname --receipt=json');
+  const result = await cli.run([...args, `--kubeconfig=${kubeconfig}`]);
+  expect([outcome(result), result.stdout]).toEqual([0, 'pod/web\n']);
+  expect(recordsOf(result.stderr)['apiServer']).toMatchObject({ rows: 1, sent: 2 });
+});
+
+it('usage RESOURCE measures JSON, and names the largest objects and their owner', async () => {
+  const metadata = {
+    ownerReferences: [{ kind: 'Backup', name: 'nightly' }],
+    creationTimestamp: '2026-01-01T10:00:00Z',
+  };
+  const maps = Array.from({ length: 30 }, (_, i) =>
+    object('v1 ConfigMap', `part-${i}`, undefined, metadata),
+  );
+  const { kubeconfig } = await startFakeCluster(maps);
+  const report = jsonOf(await cli.run(['usage', 'cm', '-ojson', `--kubeconfig=${kubeconfig}`]));
+  expectShape(report, contract.usageOfServedResource);
+  expect(report).toMatchObject({ sizesOf: 'json', total: { objects: 30 } });
 });
 
 it('explain has the sizes of the matches in matchSizes', async () => {

@@ -111,6 +111,14 @@ it('explain of mcp gives the usual causes of a status', async () => {
   expectShape(json, { answers: [{ answer: 'string', errors: [{ reason: 'string' }] }] });
 });
 
+it("explain of mcp answers for each list in a script's text", async () => {
+  const mcp = await connectMcp(['mcp'], { cwd: dir });
+  onTestFinished(() => mcp.client.close());
+  const { json } = await mcp.call('explain', { query: contract.script.lines.join('\n') });
+  const { answers } = json as { answers: { line: number }[] };
+  expect(answers.toSorted((a, b) => a.line - b.line)).toMatchObject(contract.script.answers);
+});
+
 it('mcp answers from a damaged snapshot, with a warning', async () => {
   writeFileSync(join(dir, 'cut.db'), shopSnapshot().subarray(0, -1));
   const mcp = await connectMcp(['mcp', '--snapshot=cut.db'], { cwd: dir });

@@ -254,6 +254,14 @@ it.each([
   expect(explained).toMatchObject([{ line, way: 'watchCache' }]);
 });
 
+it('explain prices kubectl events in a script', async () => {
+  writeFileSync(join(dir, 'events.sh'), 'set -e\nkubectl events -A\n');
+  const explained = jsonOf(
+    await run(['explain', '-ojson', '--kubernetes-version=1.34', 'events.sh']),
+  );
+  expect(explained).toMatchObject([{ line: 2, way: 'etcdPages' }]);
+});
+
 it('explain reads a log line that has only a path', async () => {
   const line = 'I0504 09:00:00.000000 1 sync.go:40] fetched /api/v1/nodes in 3s';
   expectShape(jsonOf(await run(['explain', '-ojson', line])), contract.explanation);

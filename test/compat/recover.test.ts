@@ -110,6 +110,13 @@ it('prints a workload and exits with 1 if its Pods refer to a deleted object', a
   expect([code, parse(stdout)]).toMatchObject([exitCodes.failed, { kind: 'Deployment' }]);
 });
 
+it('prints nothing and exits with 1 for an object that was made again with other content', async () => {
+  const { put, remove, recover } = await startShop();
+  remove('configmaps/shop/menu');
+  put('v1', 'ConfigMap', 'shop/menu', { data: { drink: 'milk' } });
+  expect(await recover('configmaps', 'menu')).toMatchObject({ code: exitCodes.failed, stdout: '' });
+});
+
 it('prints nothing and exits with 1 for an object that never existed', async () => {
   const { recover } = await startShop();
   expect(await recover('configmaps', 'none')).toMatchObject({ code: exitCodes.failed, stdout: '' });

@@ -164,9 +164,16 @@ export const usageOfContext: Shape = {
   ],
 };
 
+/** `usage RESOURCE` on a context. */
+export const usageOfServedResource: Shape = {
+  resources: [{ resource: 'string', ...sizes, namespaces: [{ namespace: 'string', ...sizes }] }],
+  largestObjects: [{ ...each('string', 'namespace name'), bytes: 'number' }],
+  families: [{ name: 'string', ...each('number', 'objects bytes newestAgeMs') }],
+};
+
 const auditFigures = {
   ...each('number', 'requests writes throttled refused unfinished load etcdReads'),
-  ...each('number|null', 'seconds etcdKeys etcdBytes sentBytes'),
+  ...each('number|null', 'seconds scanned etcdKeys etcdBytes sentBytes'),
 };
 
 export const audit: Shape = {
@@ -200,7 +207,7 @@ export const audit: Shape = {
       ...each('string', 'user agent verb resource scope labelSelector fieldSelector'),
       ...each('string', 'resourceVersion resourceVersionMatch way advice caller'),
       ...each('number', 'limit requests throttled refused unfinished load'),
-      ...each('number|null', 'etcdKeys maxEtcdKeys bytes sentBytes seconds'),
+      ...each('number|null', 'scanned etcdKeys maxEtcdKeys bytes sentBytes seconds'),
       ...each('array', 'addresses namespaces'),
       ...each('boolean', 'isContinued isSharded hasQuery'),
     },

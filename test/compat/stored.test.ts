@@ -424,6 +424,26 @@ it.each([
   expect(code, stdout).toBe(wanted);
 });
 
+it.each([
+  ['the same revision', 7n, contract.exitCodes.done],
+  ['different revisions', 8n, contract.exitCodes.failed],
+])('probe tells whether two members have %s after the same writes', async (_, second, wanted) => {
+  async function startMember(memberId: bigint, revision: bigint): Promise<string> {
+    const header = { clusterId: 1n, memberId, revision, raftTerm: 1n };
+    const indexes = { raftIndex: 50n, raftAppliedIndex: 50n };
+    const etcd = await startFakeEtcd({
+      status: () => ({ header, version: '3.6.4', leader: 1n, ...indexes }),
+      range: () => ({ header }),
+    });
+    onTestFinished(() => etcd.stop());
+    return etcd.endpoint;
+  }
+
+  const endpoints = await Promise.all([startMember(1n, 7n), startMember(2n, second)]);
+  const { code, stderr } = await cli.run(['probe', `--endpoints=${endpoints.join()}`]);
+  expect(code, stderr).toBe(wanted);
+});
+
 describe('a user who may read only a prefix outside of the root', () => {
   async function run(...args: string[]) {
     const header = { clusterId: 1n, memberId: 1n, revision: 2n, raftTerm: 1n };
