@@ -12,6 +12,7 @@ import {
 import manifest from '../../package.json';
 import { isConnectedContext } from '#client/commands/contextKeys';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
+import { FormerNames } from '#client/connections/formerNames';
 import { KubeContexts, type KubeContextsSetup } from '#client/connections/kubeContexts';
 import { Secrets } from '#client/connections/secrets';
 import { SnapshotFiles } from '#client/connections/snapshots';
@@ -19,6 +20,8 @@ import { ColumnChoices } from '#client/panel/columnChoices';
 import { History } from '#client/panel/history';
 import { readLastQuery } from '#client/panel/lastQuery';
 import { expandConnection } from '#client/settings/expand';
+import { listOfEntry } from '#protocol/queries/panelList';
+import { planNote } from '#protocol/wording/planSentences';
 import { checkSettings } from '#protocol/settings';
 import { openTerminal } from '#client/terminal/openTerminal';
 import type { ConnectionStatus } from '#protocol/connections/status';
@@ -28,6 +31,7 @@ import { allColumns } from '#protocol/rows/columns';
 import { toCsv, rowsToJson, toNdjson, toReceipt } from '../../webview/panel/export/exporters';
 import { reservePort } from '#test/network/ports';
 import { figuresOf, figureTexts } from '../../webview/panel/run/pinnedRun';
+import { restoredRun, savedRun } from '../../webview/panel/run/savedRun';
 import { planOfRun } from '../../webview/panel/run/runPlan';
 import { readSaved, savedState } from '../../webview/panel/savedState';
 import { initialState, reduce } from '../../webview/panel/state';
@@ -48,6 +52,7 @@ import passwordStorage from './samples/storage-1.3.0.json';
 import threeSourcesStorage from './samples/storage-1.4.0.json';
 import snapshotStorage from './samples/storage-1.5.0.json';
 import costStorage from './samples/storage-1.6.0.json';
+import planStorage from './samples/storage-1.7.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
 import { tempFolder } from '#test/tempFolder';
@@ -269,6 +274,21 @@ describe('data stored by a released version', () => {
     expect(files.params(snapshot.path)).toEqual(snapshot);
   });
 
+  it('reads the former name of a renamed connection', () => {
+    const memory = remembered({ 'etcdList.formerNames': [['stage', 'staging']] });
+    const source = new FormerNames(memory, () => ['staging']).resolve({
+      kind: 'etcd',
+      id: 'stage',
+    });
+    expect(source.id).toBe('staging');
+  });
+
+  it("reads the filter and the sort order of a run's rows", () => {
+    const view = { filter: 'web', sort: { column: 'STATUS', cell: 1, descending: true } };
+    const memory = remembered({ 'etcdList.history': [{ ...laterHistory[0], view }] });
+    expect(new History(memory).entries()).toMatchObject([{ view }]);
+  });
+
   it("reads the panel's last query", () => {
     const query = readLastQuery(remembered(storage.workspaceState));
     expect(query).toEqual(storage.workspaceState['etcdList.query']);
@@ -325,7 +345,8 @@ async function restoreSources(
     | typeof passwordStorage
     | typeof threeSourcesStorage
     | typeof snapshotStorage
-    | typeof costStorage,
+    | typeof costStorage
+    | typeof planStorage,
   etcds: readonly object[] = [],
 ) {
   const { stamp } = globalState['etcdList.foundContexts'];
@@ -379,6 +400,7 @@ describe.each([
     [{ kind: 'snapshot', id: '/backups/backup.db' }],
   ],
   ['1.6.0', costStorage, '127.0.0.1:42815', 'staging', []],
+  ['1.7.0', planStorage, '127.0.0.1:38083', 'shop', []],
 ])(
   'data that %s stored after lists on an etcd with a password and on other sources',
   (_, stored, endpoint, context, opened) => {
@@ -389,12 +411,10 @@ describe.each([
       const memory = remembered(workspaceState);
 
       // A loaded run also gets a plan.
-      expect(new History(memory).entries()).toMatchObject(
-        workspaceState['etcdList.history'],
-      );
+      expect(new History(memory).entries()).toMatchObject(workspaceState['etcdList.history']);
       expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
-      const columns = new ColumnChoices(remembered(globalState));
-      expect(columns.all()).toEqual(globalState['etcdList.columns']);
+      const columns = 'etcdList.columns' in globalState ? globalState['etcdList.columns'] : {};
+      expect(new ColumnChoices(remembered(globalState)).all()).toEqual(columns);
     });
 
     it('has all connections, with the last used one first', async () => {
@@ -459,6 +479,31 @@ describe('the history of 1.6.0', () => {
         connection === name && query.resource === resource && query.limit === limit,
     );
     expect(planText(pastRun(entry!))).toBe(plan);
+  });
+});
+
+// 1.7.0 listed 60 Pods and 30 Events of Kubernetes 1.34, and 300 Pods of an etcd.
+describe('the history of 1.7.0', () => {
+  const entries = new History(remembered(planStorage.workspaceState)).entries();
+  const withLimit = (limit: string) => entries.find(({ query }) => query.limit === limit)!;
+
+  it.each([
+    ['5', 1, '0 keys · by default → 5 Pods · 7.2 kB · 36 ms'],
+    ['3', 2, '0 keys · by default → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
+    ['12', 'all', '30 keys · 3 requests · worked out → 30 Events · 3 pages · 17.4 kB · 54 ms'],
+    ['2', 1, '254 keys · 7 requests · 63.5 kB → 2 Pods · 144 ms'],
+    ['20', 2, '40 keys · 2 streams · 10.0 kB → 40 Pods · 2 pages · 120 ms'],
+  ])('has the cost of the run with the limit %s, and its pages: %s', (limit, extent, plan) => {
+    const entry = withLimit(limit);
+    expect([listOfEntry(entry).extent, planText(pastRun(entry))]).toEqual([extent, plan]);
+  });
+
+  it('still says that etcd may have served the later pages, also after a reload', () => {
+    const run = pastRun(withLimit('3'));
+    const reloaded = restoredRun(savedRun(run)!);
+    for (const each of [run, reloaded]) {
+      expect(planNote(planOfRun(each))?.text).toContain('Later pages come from etcd if');
+    }
   });
 });
 
@@ -622,6 +667,21 @@ describe("the state of the panel's tab", () => {
       expect(connected.run).toBe(run);
       expect(connected.pinned).toBe(updated.pinned);
     });
+  });
+
+  // The sample is from the same window as storage-1.7.0.json.
+  it('of 1.7.0 restores a run on a context and a pinned run on an etcd, also after one more reload', () => {
+    const updated = open(panelStates['1.7.0']);
+    const reloaded = open(JSON.parse(JSON.stringify(savedState(updated))));
+    for (const { run, pinned } of [updated, reloaded]) {
+      expect(planText(run!)).toBe('0 keys · by default → 5 Pods · 7.2 kB · 36 ms');
+      expect(figuresOf(run!).scanned).toBe(60);
+      expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
+      expect(chartContent(run!, pinned)?.drawing).toMatchObject({
+        pages: [5, 10, 20, 25].map((keys) => ({ keys })),
+        pinned: [2, 4, 8, 16, 32, 64, 128].map((keys) => ({ keys })),
+      });
+    }
   });
 
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {
