@@ -98,7 +98,7 @@ export interface ListSummary {
   /** The request's own figures. Absent without counts. */
   readonly figures?: WayFigures;
   readonly cheaper: readonly CheaperRow[];
-  /** Set if no cheaper way makes the list read less: says so, and what is left to do. */
+  /** Set if no cheaper way makes the list read less for the same rows: says so, and what is left to do. */
   readonly noSaving?: string;
 }
 

@@ -102,7 +102,7 @@ export const FIELDS = {
   explain: {
     '': 'answers',
     answers: `answer way request isWatch server etcdVersion origins cost costLines informer basis unknown
-      otherVersions notes toTheEnd cheaper noSaving reason errors line loop otherCluster upperBound`,
+      otherVersions notes toTheEnd cheaper noSaving fewerRows reason errors line loop otherCluster upperBound`,
     'answers.server': 'version release',
     'answers.origins': 'version gates watchCache etcdVersion',
     'answers.origins.version': 'kind name',

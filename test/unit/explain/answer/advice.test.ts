@@ -59,7 +59,7 @@ describe('if nothing saves keys', () => {
   });
 
   it('is only that no advice keeps the rows, if a cached list could ask for fewer', () => {
-    expect(summaryOf('pods?limit=500', KUBECTL, RARE).noSaving).toBe(
+    expect(summaryOf('pods?limit=500', KUBECTL, RARE).fewerRows).toBe(
       'No advice here keeps all rows.',
     );
   });
