@@ -1,5 +1,7 @@
 /** `usage RESOURCE` through an API server, and the opening of a resource's report on any source. */
 import { describe, expect, it, vi } from 'vitest';
+import type { Context } from '#cli/context';
+import { confirmLargeList } from '#cli/sources/confirmFullRead';
 import type { UsageDocument } from '#cli/usage/etcdFormats';
 import { systemClock } from '#common/time/clock';
 import { listForTarget } from '#engine/lists/prepare';
@@ -10,6 +12,7 @@ import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import { servedUsage } from '#engine/sources/usage/servedUsage';
 import { startFakeCluster, type KubeJson, type Override } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
+import { callTool } from '../../fault/sweep/command';
 
 const HOUR_MS = 3_600_000;
 
@@ -35,7 +38,7 @@ async function cluster(objects: KubeJson[], override?: Override) {
     return { ...result, text: result.stdout.replace(/\s+/g, ' ') };
   };
 
-  return { usage, lists };
+  return { usage, lists, kubeconfig };
 }
 
 describe('on a context', () => {
@@ -82,6 +85,18 @@ describe('on a context', () => {
     );
     const { code, text } = await usage('configmaps -n nort');
     expect([code, text.includes('The namespace nort does not exist.')]).toEqual([0, isMissing]);
+  });
+
+  it.each(['secrets', 'Secret', 'secrets.v1.'])('lists no %s for MCP', async (resource) => {
+    const { lists, kubeconfig } = await cluster(ENTRIES);
+    const { messages } = await callTool([`--kubeconfig=${kubeconfig}`], 'usage', { resource });
+    expect(messages).toContain('only the user may do it');
+    expect(lists).toEqual([]);
+  });
+
+  it('asks nothing for --exact, since it reads every object anyway', async () => {
+    const { usage } = await cluster(ENTRIES);
+    expect((await usage('configmaps --exact')).text).toContain('has 30 objects');
   });
 
   it('does not look up a namespace that has objects', async () => {
@@ -151,6 +166,15 @@ describe('a large resource', () => {
     expect((await measure(0, 300, confirm)).objects).toBe(300);
     expect(confirm).toHaveBeenCalledExactlyOnceWith(expect.closeTo(300e6, -6));
     await expect(measure(0, 300, () => Promise.reject(new Error('no')))).rejects.toThrow('no');
+  });
+
+  it('is read on only after a yes in a terminal', async () => {
+    const notes = { clearStatus: () => undefined };
+    const ask = (confirm?: () => Promise<boolean>) =>
+      confirmLargeList(300e6, { notes, confirm } as unknown as Context);
+    await expect(ask(() => Promise.resolve(true))).resolves.toBeUndefined();
+    await expect(ask(() => Promise.resolve(false))).rejects.toThrow('stopped before all objects');
+    await expect(ask()).rejects.toThrow('use --yes');
   });
 
   it('gets a smaller page if large objects follow small ones', async () => {

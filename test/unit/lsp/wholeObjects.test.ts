@@ -1,4 +1,5 @@
 /** The editor's two jobs that download whole objects from a context: a search, and a resource's report. */
+import { resolve } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { readsAll } from '#protocol/queries/unlimited';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
@@ -27,6 +28,13 @@ it('measures a search first, even with a limit, and holds only one reply to the 
   expect(readsAll(search, measure)).toContain('may download all 30 pods');
   const inOneReply = await client.request('etcdList/measure', { ...search, limit: '' });
   expect(inOneReply.budget).toBeGreaterThan(0);
+});
+
+it('does not measure a search with a limit on another source', async () => {
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path: resolve('samples/shop.db') });
+  const check = await client.request('etcdList/check', query({ contains: 'cart', limit: '2' }));
+  expect(check.unlimited).toBe(false);
 });
 
 it('counts the matches as rows, and plans for all that the server sent', async () => {

@@ -3,6 +3,7 @@ import {
   connectionNodes,
   resourceNodes,
   explanationOf,
+  scopeOfRow,
   storedTexts,
   withContextNamespace,
   type StoredNode,
@@ -198,6 +199,14 @@ describe('withContextNamespace', () => {
     prefix: '',
     namespaced: true,
   };
+
+  it('measures the objects of a resource or a namespace, and of no other row', () => {
+    const namespace = { ...row, kind: 'namespace', namespace: 'web', keys: 3 };
+    expect(scopeOfRow(row, inShop)).toEqual({ resource: 'pods', namespace: 'shop' });
+    expect(scopeOfRow(namespace, inShop)).toEqual({ resource: 'pods', namespace: 'web' });
+    expect(scopeOfRow({ ...row, kind: 'prefix' }, inShop)).toBeUndefined();
+    expect(scopeOfRow(undefined, inShop)).toBeUndefined();
+  });
 
   it("lists a row without a count in the context's namespace", () => {
     expect(withContextNamespace(row, inShop).namespace).toBe('shop');

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { describeResource } from '#diagnosis/usage/describeResource';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
-import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
+import { etcdUsage, resourceUsage, totals } from '#test/reports/etcdUsage';
 
 const prefix = '/registry/Other/';
 const namespaces = Array.from({ length: 103 }, (_, i) => `n${i}`);
@@ -32,6 +33,14 @@ it('says how to free space, unless the server does not report the size in use', 
 it('does not count the lost pages of a damaged snapshot as free space', () => {
   const [database] = etcdReport({ ...usage, isDamaged: true }, page).databases;
   expect(database?.text).not.toContain('Defragmentation');
+});
+
+it("does not state a resource's count from a damaged snapshot", () => {
+  const sizes = { ...totals(200, 1000), large: { objects: 0, examples: 0, bytes: 0 } };
+  const group = { ...sizes, huge: sizes.large, resource: 'pods', namespace: '', isOutside: false };
+  const pods = etcdUsage([resourceUsage('pods', 1000)], { isNarrowed: true, groups: [group] });
+  expect(describeResource(pods)).toEqual([expect.stringContaining('pods has 200 objects')]);
+  expect(describeResource({ ...pods, isDamaged: true })).toEqual([]);
 });
 
 it('does not take keys under other roots for history, and names members that did not answer', () => {
