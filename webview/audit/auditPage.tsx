@@ -167,6 +167,7 @@ function Content({ report, send }: ContentProps): VNode {
         report={report}
         measure={measure}
         putsFindingsFirst={putsFindingsFirst}
+        showsNotableRows={chosen === undefined}
         marked={marked ?? []}
         colored={colored}
         send={send}

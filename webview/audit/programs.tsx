@@ -21,6 +21,8 @@ interface ProgramsProps {
   readonly measure: AuditMeasure;
   /** If false, the rows are in the order of the measure. */
   readonly putsFindingsFirst: boolean;
+  /** The columns' leaders and the rows with a remark come before "Show more". */
+  readonly showsNotableRows: boolean;
   /** The requests of the selected entry or finding. */
   readonly marked: readonly TracedRequest[];
   readonly colored: readonly string[];
@@ -28,7 +30,7 @@ interface ProgramsProps {
 }
 
 export function ProgramTable(props: ProgramsProps): VNode {
-  const { report, measure, putsFindingsFirst, marked, colored, send } = props;
+  const { report, measure, putsFindingsFirst, showsNotableRows, marked, colored, send } = props;
   const [table] = report.shown.tables;
   const title = measureTitle(measure, report);
   const valueOf = ({ item }: Row<AuditItem>): number => item?.counts[measure] ?? 0;
@@ -47,7 +49,7 @@ export function ProgramTable(props: ProgramsProps): VNode {
 
   const ranked = (all: readonly Row<AuditItem>[], shown: number): Row<AuditItem>[] => {
     const sorted = all.toSorted((a, b) => placeOf(a) - placeOf(b) || valueOf(b) - valueOf(a));
-    return (putsFindingsFirst ? withNotableRows(sorted, shown) : sorted).map((row) => ({
+    return (showsNotableRows ? withNotableRows(sorted, shown) : sorted).map((row) => ({
       ...row,
       children: ranked(row.children ?? [], MAX_REQUESTS),
     }));

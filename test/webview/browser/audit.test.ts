@@ -94,8 +94,11 @@ describe.skipIf(noBrowser)('the audit page', () => {
   const openSaved = (report: AuditPageReport, title = 'Audit log') =>
     openSavedPage(browser, 'audit', { title, report }, report.headline);
 
-  it('shows a light program that scans most, and a remark, at 900 px', async () => {
-    const audit = finishedAudit();
+  it.each([
+    ['with', {}],
+    ['without', { findings: [], episodes: [] }],
+  ])('shows the largest scan and a remark at 900 px, %s findings', async (_, overrides) => {
+    const audit = { ...finishedAudit(), ...overrides };
     const [crawler, victim, ...agents] = audit.programs;
     const withRow = (program: AuditProgram, figures: Partial<AuditRow>): AuditProgram => ({
       ...program,

@@ -1,6 +1,6 @@
 /** The figures and the remarks of logged lists, and which rows show at first. */
 import { describe, expect, it, vi } from 'vitest';
-import { exactly } from '#common/text/estimatedFigure';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
 import type { AuditReport, AuditRow } from '#protocol/reports/audit';
 import { auditRequestTable, programTable } from '#diagnosis/audit/auditTables';
 import { findLeaders } from '#diagnosis/audit/notableRows';
@@ -74,6 +74,27 @@ describe('the figures of four lists', () => {
       null,
       null,
     ]);
+  });
+
+  const sized = (jsonBytes: Figure, count: number): Auditing => ({
+    keys: { configmaps: 100, events: 100 },
+    sample: async (request) => ({
+      ...(await source(count).sample(request)),
+      resourceKeys: 100,
+      jsonBytes,
+    }),
+  });
+
+  it("use a whole resource's stored size if its sample met a rare large object", async () => {
+    const how = sized({ likely: 90_000, low: 0, high: 400_000 }, 100);
+    const [row] = await rowsOf([lists('wren', '/api/v1/configmaps')], how);
+    expect(megabytes(row)).toBe(0.6);
+  });
+
+  it("have no bytes if a namespace's sample leaves its size open", async () => {
+    const how = sized({ likely: 4000, low: 1000, high: 16_000, doubt: 'wide' }, 50);
+    const [row] = await rowsOf([lists('wren', '/api/v1/namespaces/mill/events')], how);
+    expect(row).toMatchObject({ etcdKeys: 200, etcdBytes: null, sentBytes: null });
   });
 
   it('add up to all Pods if a program lists those of each Node', async () => {
