@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { exactly, type Figure } from '#common/text/estimatedFigure';
 import type { AuditReport, AuditRow } from '#protocol/reports/audit';
 import { auditRequestTable, programTable } from '#diagnosis/audit/auditTables';
+import type { CountedRequests } from '#diagnosis/audit/log/loggedRequest';
 import { findLeaders } from '#diagnosis/audit/notableRows';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
@@ -12,6 +13,25 @@ const PODS = '/api/v1/pods';
 const MILL = '/api/v1/namespaces/mill/pods';
 const TOKEN = Buffer.from('{"v":"meta.k8s.io/v1","rv":7,"start":"a"}').toString('base64url');
 const keys = { pods: 1000, nodes: 4, namespaces: 10, events: 500 };
+
+const ONE_COUNTED: CountedRequests = {
+  count: 1,
+  isJoined: true,
+  hasVerb: true,
+  hasStage: true,
+  totalMs: 3,
+  period: 0,
+  copies: 1,
+  selectors: 1,
+  shortWatches: 0,
+  shortWatchMs: 0,
+  namespaceNames: ['mill'],
+  namespaces: 1,
+  target: '',
+  targetWrites: 0,
+  samePage: 0,
+  allRequests: 0,
+};
 
 const lists = (program: string, uri: string, more: Partial<Habit> = {}): Habit => ({
   program,
@@ -267,6 +287,34 @@ describe('the remark on a row', () => {
     expect(await remarkOn(habits)).toBeUndefined();
   });
 
+  const counted = (selectors: number): Partial<Habit> => ({
+    more: { counted: { ...ONE_COUNTED, selectors } },
+  });
+
+  it('is absent for a first page in a counted log', async () => {
+    expect(await remarkOn([{ ...onePage, ...counted(1) }])).toBeUndefined();
+  });
+
+  it('is absent for a row of several selectors, of which it has only the first', async () => {
+    const uri = `${MILL}?fieldSelector=status.phase%3DCompleted`;
+    expect(await remarkOn([lists('wren', uri, counted(1))])).toContain('never Completed');
+    expect(await remarkOn([lists('wren', uri, counted(2))])).toBeUndefined();
+  });
+
+  it('is absent for a first page if a full table has dropped reads', async () => {
+    const light = Array.from({ length: 40 }, (_, n) =>
+      lists('wren', `/apis/a.example/v1/kind${n}`, { to: 1 }),
+    );
+    const habits = [{ ...onePage, ms: 900 }, ...light];
+    expect(await remarkOn(habits)).toContain('never asks');
+    expect(await remarkOn(habits, { ...source(), maxRows: 20 })).toBeUndefined();
+  });
+
+  it('is given although the program sends tokens for another resource', async () => {
+    const other = lists('wren', `/api/v1/nodes?limit=5&continue=${TOKEN}`);
+    expect(await remarkOn([onePage, other])).toContain('never asks');
+  });
+
   it('is absent if nobody has counted the objects', async () => {
     expect(await remarkOn([onePage], {})).toBeUndefined();
   });
@@ -314,6 +362,23 @@ describe('the first rows', () => {
     expect(shown.slice(2, -1).sort()).toEqual(['finder', 'kube-scheduler', 'reaper', 'tail']);
     expect(shown.at(-1)).toBe("Kubernetes' routine");
     expect(programsShown(report, 3)).toEqual(['writer11', 'finder', "Kubernetes' routine"]);
+  });
+
+  it("begin with the first finding's, even if a leader then has no room", async () => {
+    const refused = lists('locked-out', '/api/v1/secrets', { every: 0.5, more: { code: 403 } });
+    const report = await reportOn([...crowd(2), ...light, refused]);
+    expect(report.findings[0]?.program).toBe('locked-out');
+    expect(programsShown(report, 2)).toEqual(['locked-out', 'writer1']);
+  });
+
+  it.each([
+    [{ hasCounts: true, isVerbose: false }, ['Scanned']],
+    [{ hasCounts: true, isVerbose: true }, ['Scanned', 'Served by']],
+    [{ hasCounts: false, isVerbose: false }, ['Served by']],
+  ])('with %j have the columns %j', async (layout, headers) => {
+    const { columns } = auditRequestTable(await reportOn(light), { top: 8, ...layout });
+    const all = columns.map(({ header }) => header);
+    expect(all.filter((header) => ['Scanned', 'Served by'].includes(header))).toEqual(headers);
   });
 
   it('are marked for the page', async () => {

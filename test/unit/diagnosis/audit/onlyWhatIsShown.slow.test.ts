@@ -71,6 +71,16 @@ describe('a webhook that fails open', () => {
     expect(findings.at(-1)).toMatchObject(unchecked(30));
   });
 
+  it('is not the cause of slow answers that begin and end with it', async () => {
+    const ms = (second: number): number => (second >= 300 && second < 360 ? 500 : 4);
+    const reads = { program: 'wren', request: 'get /api/v1/nodes/a', to: END, every: 1, ms };
+    const { episodes } = (await auditHabits([...atRest(END, 3, ms), reads, { ...quick, ms }]))
+      .report;
+    const incidents = episodes.filter(({ kind }) => kind === 'incident');
+    expect(incidents).toHaveLength(1);
+    expect(incidents[0]?.cause).not.toContain('dead.example.com');
+  });
+
   it('does not explain a conflict, which did not pass either', async () => {
     const { findings } = await reportOn(creates('configmaps', 1, { stated, code: 409 }));
     expect(findings).toEqual([]);
@@ -101,6 +111,12 @@ describe('new Pods after a write', () => {
 
   it('are counted', async () => {
     expect(await causeOfAnn(pods('mill'))).toMatch(/; 600 new Pods$/);
+  });
+
+  it('are counted in all namespaces after a write outside of them', async () => {
+    const drain = { ...write('', 299), request: 'delete /api/v1/nodes/a' };
+    const { episodes } = await reportOn(drain, pods('mill'));
+    expect(episodes.map(({ cause }) => cause).join()).toMatch(/ann .*; 600 new Pods/);
   });
 
   it('do not include attempts that failed', async () => {
@@ -160,4 +176,20 @@ it('says that patches may have changed nothing, also if controllers follow', asy
   expect(findings[0]?.title).toContain('keeps controllers busy');
   expect(findings[0]?.figures[0]).toContain('they may have changed nothing');
   expect(findings[0]?.evidence.join()).toContain('etcd-list get deployments.apps a');
+});
+
+it('does not call answers slow if they failed at once', async () => {
+  const requests = [
+    'get /api/v1/nodes/a',
+    'get /api/v1/nodes/a?resourceVersion=0',
+    'update /api/v1/nodes/a',
+  ];
+  const habits = ['ann', 'bob', 'cid'].flatMap((program) =>
+    requests.flatMap((request): Habit[] => [
+      { program, request, to: DURING.from, every: 2 },
+      { program, request, ...DURING, every: 2, more: { code: 500 } },
+    ]),
+  );
+  const { findings } = (await auditHabits(habits)).report;
+  expect(findings[0]?.title).toBe('Requests to the API server failed');
 });
