@@ -157,7 +157,8 @@ export class Controller {
     const { resource, namespace } = previous.query;
     if (previous.run && !state.run) this.watcher.stop();
     if (isOther) this.selectors.cancel();
-    if (isOther || isRefreshed) this.checks.request(state.query, true);
+    const hasOldProblems = isRefreshed && Boolean(state.check?.problems.length);
+    if (isOther || hasOldProblems) this.checks.request(state.query, true);
     if (isRefreshed && state.unmatched.length > 0) this.selectors.checkMatches(true);
     if (isOther || state.query.resource !== resource || state.query.namespace !== namespace) {
       this.inspector.askAgain();
