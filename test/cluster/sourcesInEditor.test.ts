@@ -109,7 +109,8 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server in the 
       clients.map((client) => answerOf(client, params)),
     );
     expect(etcd?.failure?.code).toBe(request.failure);
-    expect(etcd?.opened === '').toBe(request.failure !== undefined || args.includes('app=none'));
+    const matchesNothing = /app=none|--contains not-secret/.test(args);
+    expect(etcd?.opened === '').toBe(request.failure !== undefined || matchesNothing);
     expect(etcd?.opened).not.toMatch(PASSWORD);
     const opened = etcd?.opened;
     for (const [source, answer] of Object.entries({ snapshot, context })) {

@@ -140,12 +140,16 @@ describe('advice', () => {
 });
 
 describe('if no etcd answers', () => {
-  it.each(['get pods -n glaze', 'get pods -w', 'usage', 'overview', 'resources'])(
-    'offers %s on the current context',
-    (line) => {
-      expect(refused(line)).toContain(`\n  etcd-list ${line} --context .\n`);
-    },
-  );
+  it.each([
+    'get pods -n glaze',
+    'get pods -w',
+    'get pods --contains=a',
+    'usage',
+    'overview',
+    'resources',
+  ])('offers %s on the current context', (line) => {
+    expect(refused(line)).toContain(`\n  etcd-list ${line} --context .\n`);
+  });
 
   it.each([
     'get /registry/',
@@ -156,7 +160,6 @@ describe('if no etcd answers', () => {
     'get pods --skip-unreadable',
     'get pods --stream=off',
     'get pods --serve-from=watch-cache',
-    'get pods --contains=a',
     'get pods --user=a',
     'history pods',
     'recover -n a',

@@ -278,12 +278,15 @@ describe('explain SCRIPT', () => {
 
   const TWO_GETS = 'kubectl get pods -A\nkubectl get events -A\n';
   it.each([
-    ['an error', `#!/bin/sh\necho "\netcdserver: mvcc: database space exceeded\n"\n${TWO_GETS}`],
-    ['a usage text', `#!/bin/sh\ncat <<EOF\nerror: give a name\nEOF\n${TWO_GETS}`],
+    [
+      'an error',
+      `#!/usr/bin/env sh\necho "\netcdserver: mvcc: database space exceeded\n"\n${TWO_GETS}`,
+    ],
+    ['a usage text', `#!/usr/bin/env sh\ncat <<EOF\nerror: give a name\nEOF\n${TWO_GETS}`],
     ['a comment like that of a query', `#!/usr/bin/env bats\n# @name nightly\nset -e\n${TWO_GETS}`],
     [
       'a large payload',
-      `#!/bin/sh\ncat <<'EOF'\n${`${'QUJD'.repeat(999)}\n`.repeat(280)}EOF\n${TWO_GETS}`,
+      `#!/usr/bin/env sh\ncat <<'EOF'\n${`${'QUJD'.repeat(999)}\n`.repeat(280)}EOF\n${TWO_GETS}`,
     ],
     [
       'spaces for the tabs of a Makefile',
@@ -310,7 +313,7 @@ describe('explain SCRIPT', () => {
     ['a log that says import', 'import started\n10:00:01 fetching /api/v1/pods?limit=7'],
     ['a log of a call', '2026-03-01T10:00:01Z call_api(GET, "/api/v1/pods?limit=7") took 3s'],
     ['a log without times', 'ERROR ApiError("/api/v1/pods?limit=7")'],
-    ['a shell script', '#!/bin/sh\nwget -qO- https://api.invalid/api/v1/pods?limit=7'],
+    ['a shell script', '#!/usr/bin/env sh\nwget -qO- https://api.invalid/api/v1/pods?limit=7'],
     ['a shell function', 'function pods() {\n  curl https://api.invalid/api/v1/pods?limit=7\n}'],
     ['a command above a program', 'kubectl get --raw /api/v1/pods?limit=7\n\nimport json'],
   ])('does not take %s for source code', async (_, input) => {

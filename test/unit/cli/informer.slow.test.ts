@@ -82,12 +82,13 @@ describe('explain', () => {
   });
 
   it.each(['resourceVersion=0', 'watch=1', 'watch=1&resourceVersion=7'])(
-    'shows the heap of a namespace, of metadata and of a selector for %s',
+    'shows the heap of metadata, and none of a namespace or a selector, for %s',
     async (query) => {
       const { informer, cheaper } = await json('--metrics', scrape, `GET /api/v1/secrets?${query}`);
       const way = (name: string) => cheaper.find((each) => each.name === name)!;
       const all = informer!.bytes!.likely;
-      expect(way('oneNamespace').informer!.bytes!.likely).toBe(all / 100);
+      // The resource's mean says nothing about the sizes in one namespace.
+      expect(way('oneNamespace').informer).not.toHaveProperty('bytes');
       expect(way('oneNamespace').changes).not.toContain('An informer holds');
       expect(way('metadataOnly').changes).toContain('An informer holds');
       expect(way('metadataOnly').informer!.bytes!.likely).toBeLessThan(all / 3);
