@@ -384,6 +384,11 @@ it.each([
   expectShape(jsonOf(result), { noSaving });
 });
 
+it('explain has fewerRows if each cheaper way drops rows', async () => {
+  const result = await run(['explain', '-ojson', '--keys=3000', 'kubectl get pods -A']);
+  expectShape(jsonOf(result), { fewerRows: 'string' });
+});
+
 it('explain says what a pasted line measured', async () => {
   const line =
     'Trace[1]: "List" url:/api/v1/nodes,user-agent:crawler/2.0,verb:LIST (04-May-2026 09:00:00.000) (total time: 4000ms):\n';
