@@ -113,8 +113,12 @@ export function loggedTraffic(
     traffic,
     singleRequests: (period) => kept.during(period, comparedTraits),
     namespacesDuring: (period) => {
-      const byRow = kept.namespacesDuring(period);
-      return (each) => byRow?.get((each as LoggedTraffic).priced.row);
+      // This goes through every request of the period, and most episodes never ask.
+      let counted: { byRow: ReturnType<typeof kept.namespacesDuring> } | undefined;
+      return (each) => {
+        counted ??= { byRow: kept.namespacesDuring(period) };
+        return counted.byRow?.get((each as LoggedTraffic).priced.row);
+      };
     },
     nodes: countNodes(traffic, span),
     starts: findStarts(traffic),

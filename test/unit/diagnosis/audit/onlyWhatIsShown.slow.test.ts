@@ -143,8 +143,8 @@ it.each([
   [['get pods'], 'get Pods'],
   [['get pods', 'get secrets'], 'get Pods and Secrets'],
   [['get pods', 'delete secrets'], 'get Pods and delete Secrets'],
-  [['get pods', 'get secrets', 'get services'], 'get Pods and 2 more resources'],
-  [['get pods', 'get secrets', 'delete pods'], 'get Pods (and 2 more kinds of request)'],
+  [['get pods', 'get secrets', 'get services'], 'get Pods and 2 more'],
+  [['get pods', 'get secrets', 'delete pods'], 'get Pods and more'],
 ])('names in the title what the figure counts, for refusals of %j', async (requests, action) => {
   const refused = requests.map((request, i): Habit => {
     const [verb, resource] = request.split(' ');
