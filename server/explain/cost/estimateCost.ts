@@ -20,8 +20,16 @@ export function estimateCost(
   facts: ServerFacts,
   known: KnownObjects = {},
 ): RequestCost {
-  const plan = planKnownPages(asked, facts, known)?.likely;
-  return plan ? price(plan, known) : { kind: requestKind(asked), ...REFUSED };
+  return costOfPlans(asked, planKnownPages(asked, facts, known), known);
+}
+
+/** `estimateCost` for a caller that has the result of `planKnownPages`. */
+export function costOfPlans(
+  asked: ExplainRequest,
+  plans: Plans | undefined,
+  known: KnownObjects,
+): RequestCost {
+  return plans ? price(plans.likely, known) : { kind: requestKind(asked), ...REFUSED };
 }
 
 /** Prices the less likely case, if a snapshot in the cache decides who serves a request. */

@@ -117,8 +117,12 @@ function joined(a: OneLane, b: Lane): OneLane | undefined {
 }
 
 /** Prices a request for the version in `facts`, even if that is only assumed. */
-export function laneOnVersion(asked: ExplainRequest, facts: ServerFacts, seen: Seen): Lane {
-  const plans = planKnownPages(asked, facts, seen.known);
+function laneOnVersion(asked: ExplainRequest, facts: ServerFacts, seen: Seen): Lane {
+  return laneOfPlans(planKnownPages(asked, facts, seen.known), seen);
+}
+
+/** `laneOnVersion` for a caller that has the result of `planKnownPages`. */
+export function laneOfPlans(plans: Plans | undefined, seen: Seen): Lane {
   if (plans === undefined) return { is: 'unknown', why: 'refused' };
 
   const { likely, otherwise } = plans;
