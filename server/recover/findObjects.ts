@@ -22,7 +22,7 @@ import {
   findTerminatingNamespaces,
   readNamespace,
 } from './states/namespaceState';
-import { findNamesakes } from './states/namesakes';
+import { findNamesakes, findSuperseded } from './states/namesakes';
 import { findOtherDeletions } from './states/otherDeletions';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
@@ -132,6 +132,8 @@ export async function findObjects(
     reason === 'object' && first?.namespace
       ? await findOtherDeletions(finder, first, found, earlier.deletedEarlier)
       : undefined;
+  const chosen = reason === 'object' && query.revision ? states[0] : undefined;
+  const superseded = chosen && (await findSuperseded(finder, chosen));
   const { gaps, window } = finder;
   const { noHistory } = timeline;
   if (noHistory && found.size === 0) throw noHistory;
@@ -148,6 +150,7 @@ export async function findObjects(
     ...earlier,
     lacksHistory: noHistory !== undefined,
     otherDeletions,
+    superseded,
     ...(await checkVolumes(finder, printed, searches, earlier.deletedEarlier)),
     otherRoots,
     deletedNamespaces,

@@ -123,6 +123,8 @@ export interface FoundObjects {
   readonly lacksHistory?: boolean | undefined;
   /** Only for one named object. Without those of `deletedEarlier`. */
   readonly otherDeletions?: OtherDeletions | undefined;
+  /** The named object, if its name has other content at the source's latest revision. */
+  readonly superseded?: ObjectName | undefined;
   readonly rivalVolumes: readonly RivalVolume[];
   readonly takenDisks?: readonly TakenDisk[];
   /** Volumes of found or earlier claims that now have a claim of another namespace. */

@@ -8,7 +8,7 @@ import { JOBS, WORKLOADS } from '../planRecovery';
 import type { Recovery } from '../recover';
 import { builtInKindOf, isMissed, lacksConsent, lacksNeeded } from '../verdict';
 import { adviseRevision } from './lacks';
-import { labelled, MAX_NAMED, recoverIntoNewFile, STEP } from './wording';
+import { labelled, listObjects, MAX_NAMED, recoverIntoNewFile, STEP } from './wording';
 import type { AccountOptions, Item, Step } from './wording';
 
 const KUBECTL = 'kubectl --context CONTEXT';
@@ -153,7 +153,7 @@ export function chooseStep(namesakes: readonly Namesake[], options: AccountOptio
 
 /** The steps after the first, for a file that may be created. */
 export function createSteps(recovery: Recovery, options: AccountOptions): Step[] {
-  const { deletedEarlier } = recovery.search;
+  const { deletedEarlier, superseded } = recovery.search;
   const { workloads, volumes, needs } = recovery.plan;
   const revision = deletedEarlier.some(isMissed) ? adviseRevision(deletedEarlier) : undefined;
   const hasAccount = recovery.plan.entries.some((each) => !each.why && isDefaultAccount(each));
@@ -163,8 +163,16 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
   const verb = hasAccount ? ['apply', '--server-side'] : ['create'];
   const create = kubectl(...verb, '-f', 'FILE');
 
-  // In a namespace that was made again, `create` skips each object whose name is taken.
-  const mayMeetNamesakes = hasNamespace && !hasAccount;
+  // In a namespace that was made again, or after an earlier revision, `create` skips each object whose name is taken.
+  const isEarlierResource = options.query.revision !== undefined && !options.query.name;
+  const mayMeetNamesakes = (hasNamespace || isEarlierResource) && !hasAccount;
+  const items = [hasNamespace ? OLD_LABELS : '', create, mayMeetNamesakes ? KEPT_CONTENT : ''];
+  if (superseded && !hasAccount) {
+    items.push(
+      `${listObjects([superseded], true, false)} exists with other content, so create answers AlreadyExists and does not restore it. Save its current content, and then copy the file's into it with "kubectl edit".`,
+    );
+  }
+
   let heading = 'Create the objects';
   if (lacksConsent(recovery.search)) {
     heading = 'First search for earlier deletions, as described above. Then create this file';
@@ -183,11 +191,7 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
     revision ? revisionStep(revision, options) : undefined,
     waitStep(recovery, namespaces),
     freeStep(recovery),
-    {
-      number: STEP.create,
-      heading,
-      items: [hasNamespace ? OLD_LABELS : '', create, mayMeetNamesakes ? KEPT_CONTENT : ''],
-    },
+    { number: STEP.create, heading, items },
     checkStep(recovery, namespaces),
   ].filter((step) => step !== undefined);
 }
@@ -246,7 +250,7 @@ function freeStep({ plan }: Recovery): Step | undefined {
   };
 }
 
-function checkStep({ plan }: Recovery, namespaces: readonly string[]): Step {
+function checkStep({ plan, search }: Recovery, namespaces: readonly string[]): Step {
   const { claims, volumes, workloads, needs } = plan;
   const goals: string[] = [];
   const items = [kubectl('get', '-f', 'FILE')];
@@ -261,6 +265,11 @@ function checkStep({ plan }: Recovery, namespaces: readonly string[]): Step {
     items.push(
       'Look at the data too, because an erased disk is also Bound. Another VOLUME is another disk: delete nothing, and see docs/backups.md. If a PVC stays Pending, free its volume again.',
     );
+  }
+
+  if (search.superseded) {
+    goals.push('diff shows no value that you still need');
+    items.push(kubectl('diff', '-f', 'FILE'));
   }
 
   if (workloads.length > 0) {

@@ -2,10 +2,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unlessEmpty } from '#engine/kube/convert/edit';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import type { Namesake } from '../found';
+import type { Namesake, ObjectName } from '../found';
 import { objectAt, without } from '../manifests/fields';
 import { makeSafe } from '../manifests/makeSafe';
 import { whyLeftOut } from '../manifests/whyLeftOut';
+import { holdsData } from '../verdict';
 import type { State, StateFinder } from './stateFinder';
 import { rawKey } from './timeline';
 
@@ -19,6 +20,22 @@ const ROLLOUT_NUMBER = 'deployment.kubernetes.io/revision';
 export function hasOtherContent(finder: StateFinder, deleted: State, newer: State): boolean {
   const content = readContent(finder, newer);
   return content !== undefined && !isDeepStrictEqual(content, readContent(finder, deleted));
+}
+
+/** The name of an earlier state, if it has other content by now. `kubectl create` then restores nothing. */
+export async function findSuperseded(
+  finder: StateFinder,
+  state: State,
+): Promise<ObjectName | undefined> {
+  const { latest } = finder.window;
+  const key = rawKey(state.kv);
+  const name = finder.nameOf(key);
+
+  // No edit gives a claim its old disk back. The check of the volumes covers that.
+  if (state.revision === latest || holdsData(name)) return undefined;
+
+  const current = await finder.existing(key, latest);
+  return current && hasOtherContent(finder, state, current) ? name : undefined;
 }
 
 /** The object without what the cluster chose for it, such as its uid and status. */
