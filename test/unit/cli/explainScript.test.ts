@@ -436,3 +436,13 @@ it('does not name a loop first whose list reads nothing', async () => {
   const { stdout } = await explain(lines, '--keys=0', '--kubernetes-version=1.38');
   expect(stdout).toContain('Costliest in a loop: line 2');
 });
+
+it('ranks the list that returns more first, if two scan as much', async () => {
+  const lines = [
+    'while true; do kubectl get pods -A -l "app=$1"; done',
+    'while true; do kubectl get pods -A; done',
+  ];
+  const { stdout } = await explain(lines, '--keys=3000', '--kubernetes-version=1.38');
+  expect(stdout).toMatch(/^(Costliest in a loop|Most scanned)[^:]*: line 2,/m);
+  expect(stdout).toContain('a selector has a variable, so the rows are not counted');
+});

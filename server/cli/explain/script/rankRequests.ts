@@ -146,7 +146,7 @@ export const mainFigure = (list: RankedRequest): RankedFigure | undefined =>
 
 /** Larger numbers rank first, and an earlier one decides before a later one. */
 function rankOf(ranked: RankedRequest): number[] {
-  const { request, range, servedBy } = ranked;
+  const { request, range, servedBy, rows } = ranked;
   const figure = mainFigure(ranked);
   return [
     range !== undefined,
@@ -158,5 +158,6 @@ function rankOf(ranked: RankedRequest): number[] {
     servedBy === 'etcd',
     range?.spansNamespaces === true,
     request.place.loop !== undefined,
+    rows?.likely ?? 0,
   ].map(Number);
 }
