@@ -124,7 +124,7 @@ describe('counting by listing', () => {
 
 describe('audit', () => {
   const SKIPPED =
-    'lists of Secrets were not measured, since that would list them: use --snapshot or --endpoints';
+    "we do not list Secrets, so their rows have at most the server's own estimates: to measure them, use --snapshot or --endpoints";
   const logOf = (resource: string): string =>
     tempFile(readFileSync(SELECTOR_LOG, 'utf8').replaceAll('pods', resource));
 
