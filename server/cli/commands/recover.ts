@@ -29,6 +29,9 @@ const DELETED_DEFINITION = 'if its CRD was deleted, add a --revision from before
 const INTERRUPTED =
   'etcd was compacted during the recovery, so no manifests are printed. Run the command again; what was deleted before the compaction now needs a snapshot';
 
+const REVISION_COMPACTED =
+  'etcd has compacted this revision, so its objects need a snapshot from before the compaction. Without --revision, you may get newer objects of the same names';
+
 export async function runRecover(plan: RecoverPlan, context: Context): Promise<ExitCode> {
   try {
     return await withSession(plan, context, ({ source }) => printRecovery(source, plan, context));
@@ -46,9 +49,10 @@ export async function runRecover(plan: RecoverPlan, context: Context): Promise<E
       );
     }
 
-    // Without --revision we start at the latest one, so the compaction came during the recovery.
-    if (!plan.query.revision && isEtcdError(error, 'compacted')) {
-      throw new CliError(INTERRUPTED, ExitCode.expired, { cause: error });
+    if (isEtcdError(error, 'compacted')) {
+      // Without --revision we start at the latest one, so the compaction came during the recovery.
+      const text = plan.query.revision ? REVISION_COMPACTED : INTERRUPTED;
+      throw new CliError(text, ExitCode.expired, { cause: error });
     }
 
     throw error;
