@@ -29,10 +29,11 @@ export function registerCheck(
 ): void {
   router.handle('etcdList/check', (query) => {
     const known = knownTarget(query.resource.trim(), holder.current);
-    const result = offerAllResources(checkQuery(query, known), query, holder.current);
+    const isServed = holder.current?.id.kind === 'context';
+    const result = offerAllResources(checkQuery(query, known, isServed), query, holder.current);
 
     // An API server sends every object for a search, so a limit on the matches may not stop it.
-    const isServedSearch = Boolean(query.contains) && holder.current?.id.kind === 'context';
+    const isServedSearch = Boolean(query.contains) && isServed;
     if (isServedSearch) return { ...result, unlimited: !readsOneKey(query, known) };
 
     return query.serveFrom === undefined ? result : { ...result, ...fromCache(query, known) };
@@ -55,11 +56,12 @@ function isServedByCache(
   return resourceVersion === '' ? supportsProgress : true;
 }
 
-export function checkQuery(query: ListQuery, known: KnownTarget): CheckResult {
+/** `isServed`: the source is an API server. */
+export function checkQuery(query: ListQuery, known: KnownTarget, isServed = false): CheckResult {
   const label = checkSelectorInput(query, 'labelSelector', known);
   const field = checkSelectorInput(query, 'fieldSelector', known);
   const problems = [
-    ...checkResource(query, known),
+    ...checkResource(query, known, isServed),
     ...checkNamespace(query, known),
     ...label.problems,
     ...field.problems,
@@ -96,7 +98,7 @@ function fieldProblem(
   return { field, severity, message, start: 0, end: query[field].length };
 }
 
-function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
+function checkResource(query: ListQuery, known: KnownTarget, isServed: boolean): QueryProblem[] {
   const problem = (severity: QueryProblem['severity'], message: string): QueryProblem[] => [
     fieldProblem(query, 'resource', severity, message),
   ];
@@ -120,10 +122,12 @@ function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
   if (known.kind === 'target') return [];
 
   const names = known.nearest().map(cellText);
-  const nearest =
-    names.length === 0
-      ? 'to list the etcd keys that start with it, type it in double quotes'
-      : nearestText(names);
+
+  // An API server lists no keys.
+  const otherwise = isServed
+    ? 'check its spelling'
+    : 'to list the etcd keys that start with it, type it in double quotes';
+  const nearest = names.length === 0 ? otherwise : nearestText(names);
 
   // Never an error: the names are remembered, and the run looks the resource up again.
   return known.certain

@@ -289,6 +289,12 @@ it('has no history to recover from, and no keys for `all`', async () => {
   expect(problems[0]?.message).toContain('list one at a time');
 });
 
+it('does not suggest listing keys for an unknown resource', async () => {
+  const { client } = await connect(403);
+  const { problems } = await client.request('etcdList/check', query({ resource: 'xyzzy' }));
+  expect(problems[0]?.message).toContain('check its spelling');
+});
+
 it.each(['300', '2000'])('works out what the watch cache scanned, with limit %s', async (limit) => {
   const { client } = await connect(403);
   await listOnAnySource(client, { resource: 'services', labelSelector: 'team=pay', limit });
