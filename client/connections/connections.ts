@@ -104,7 +104,7 @@ export class Connections {
   private status: ConnectionStatus = { state: 'disconnected' };
   private readonly snapshots: SnapshotFiles;
   private readonly form: ConnectionForm;
-  private readonly formerNames: FormerNames;
+  readonly formerNames: FormerNames;
 
   constructor(private readonly setup: ConnectionsSetup) {
     this.contexts = new KubeContexts(setup, () => this.noteSettings());

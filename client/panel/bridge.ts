@@ -130,7 +130,10 @@ export class Bridge {
       }),
       lsp.resourcesSoFar.on((soFar) => this.page?.notify('resourcesSoFar', soFar)),
       lsp.watchCachesChanged.on((caches) => this.page?.notify('watchCaches', caches)),
-      connections.changed.on((sources) => this.page?.notify('connections', sources)),
+      connections.changed.on((sources) => {
+        this.page?.notify('connections', sources);
+        this.refreshHistory();
+      }),
       lsp.serverGone.on((gone) => this.page?.notify('serverGone', gone)),
     ];
   }
@@ -167,11 +170,23 @@ export class Bridge {
   }
 
   showPast(entry: HistoryEntry): void {
-    this.whenReady('showPast', entry);
+    this.whenReady('showPast', this.withPresentName(entry));
   }
 
   refreshHistory(): void {
-    this.page?.notify('history', this.history.entries());
+    this.page?.notify('history', this.pastRuns());
+  }
+
+  private pastRuns(): readonly HistoryEntry[] {
+    return this.history.entries().map((entry) => this.withPresentName(entry));
+  }
+
+  /** Gives a run of a renamed etcd the new name, since the page would take it for another source. */
+  private withPresentName(entry: HistoryEntry): HistoryEntry {
+    if (entry.source?.kind !== 'etcd') return entry;
+
+    const source = this.setup.connections.formerNames.resolve(entry.source);
+    return source.id === entry.source.id ? entry : { ...entry, source, connection: source.id };
   }
 
   runQuery(given: GivenQuery): void {
@@ -308,7 +323,7 @@ export class Bridge {
       status: status.status,
       trusted: status.current.trusted,
       connections: connections.sources(),
-      history: this.history.entries(),
+      history: this.pastRuns(),
       interrupted,
       watchCaches: lsp.watchCaches,
       columnChoices: this.columnChoices.all(),
@@ -366,8 +381,8 @@ export class Bridge {
 
   private async record(entry: HistoryEntry): Promise<void> {
     try {
-      const entries = await this.history.add(entry);
-      this.page?.notify('history', entries);
+      await this.history.add(entry);
+      this.refreshHistory();
     } catch (error) {
       const { sentence }: Failure = failureOfRequest(error);
       this.setup.log(`Couldn't save the run to history. ${sentence}`);

@@ -37,12 +37,10 @@ export class History {
   }
 
   /** A list that was continued or worked out replaces its earlier entry, which has the same start time. */
-  async add(entry: HistoryEntry): Promise<readonly HistoryEntry[]> {
+  async add(entry: HistoryEntry): Promise<void> {
     const replaces = entry.isContinued === true || entry.etcdCost !== undefined;
     const others = this.entries().filter(({ at }) => !(replaces && at === entry.at));
-    const entries = bounded([entry, ...others]);
-    await this.memory.update(historyKey, entries);
-    return entries;
+    await this.memory.update(historyKey, bounded([entry, ...others]));
   }
 
   /** Gives an entry another view. It keeps its place, and one that was removed stays so. */

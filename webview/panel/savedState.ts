@@ -58,9 +58,13 @@ export function restoredRuns(saved?: SavedState): Pick<PanelState, 'run' | 'pinn
   if (!saved?.pinned) return { run, pinned: null };
 
   // `isPinned` knows the pinned run by its identity.
-  const isSame = run !== null && JSON.stringify(saved.pinned) === JSON.stringify(saved.run);
+  const isSame = run !== null && figuresJson(saved.pinned) === figuresJson(saved.run);
   return { run, pinned: figuresOf(isSame ? run : restoredRun(saved.pinned)) };
 }
+
+/** A saved run without its filter and sort, which a pin does not keep. */
+const figuresJson = (saved: SavedRun | undefined): string =>
+  JSON.stringify({ ...saved, entry: { ...saved?.entry, view: undefined } });
 
 function cut(text: string): string {
   const start = text.slice(0, maxSavedText);

@@ -30,6 +30,7 @@ import {
   type Continuation,
   type Run,
 } from './run/run';
+import { afterRename } from './run/afterRename';
 import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
 import { restoredRuns, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
@@ -341,7 +342,7 @@ function begun(state: PanelState, message: Begin): PanelState {
     trouble: null,
     pastedErrors: [],
     counting: false,
-    tab: message.cause === 'nextPage' ? state.tab : tabForNewList(state.tab),
+    tab: message.cause === 'nextPage' ? state.tab : tabForNewList(state),
     run: started(state, message),
     view: message.cause === 'fresh' ? viewOfNewList(state, message) : state.view,
     pinned: pinBeside(state, message.query),
@@ -373,14 +374,23 @@ function started({ run, status }: PanelState, message: Begin): Run {
 }
 
 /** The tab to show when a list starts. It leaves the Token tab, except by that tab's own Next page. */
-const tabForNewList = (tab: PanelTab): PanelTab => (tab === 'token' ? 'rows' : tab);
+function tabForNewList({ tab, run }: PanelState): PanelTab {
+  // History opens the Requests tab only because a past run has no rows.
+  const isOpenedByHistory = tab === 'roundTrips' && run?.past === true;
+  return tab === 'token' || isOpenedByHistory ? 'rows' : tab;
+}
 
 /** Applies an edit of the query. Keeps the last check until the next arrives, so that nothing flickers while typing. */
 function edited(state: PanelState, patch: Partial<ListQuery>): PanelState {
   const start = dropsToken(state, patch) ? { continueToken: '' } : {};
 
+  // A match is invalid without a version, and a link may have set it.
+  const match: Partial<ListQuery> =
+    patch.resourceVersion === '' ? { resourceVersionMatch: '' } : {};
+
   // A query that a user edits is a list again.
-  const { query, example } = queryAfterEdit(state, { ...start, named: undefined, ...patch });
+  const edit: Partial<ListQuery> = { ...start, ...match, named: undefined, ...patch };
+  const { query, example } = queryAfterEdit(state, edit);
   const unmatched = sameSelection(query, state.query) ? state.unmatched : [];
   return { ...state, query, example, unmatched };
 }
@@ -457,7 +467,7 @@ function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
     isConnected &&
     before.status.state === 'connected' &&
     status.connectionNumber === before.status.connectionNumber;
-  const state = same ? before : withoutOtherRun(before, status);
+  const state = same ? afterRename(before, status) : withoutOtherRun(before, status);
   const stored = same
     ? {}
     : {

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { HistoryEntry, ListQuery, ListRow } from '#protocol/model';
 import { cheaperRun, chooseOffer } from '../../../../webview/panel/explain/cheaperRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
-import { canPin } from '../../../../webview/panel/run/pinnedRun';
+import { canPin, isPinned } from '../../../../webview/panel/run/pinnedRun';
 import { hasNextPage, isElsewhere, isRunning } from '../../../../webview/panel/run/run';
 import { historyEntries } from '../../../../webview/panel/views/query/history';
 import { rowMenuEntries } from '../../../../webview/panel/views/rows/rowMenu';
@@ -45,6 +45,8 @@ const hasRun = ({ state: { run, status } }: Editor): boolean =>
 const hasRow = (editor: Editor): boolean => hasRun(editor) && rowsOf(editor).length > 0;
 const hasMore = ({ state: { run, status, watch } }: Editor): boolean =>
   run !== null && hasNextPage(run, status, watch);
+const showsPinnedRun = ({ state: { run, pinned } }: Editor): boolean =>
+  run !== null && isPinned(run, pinned);
 const isOnEtcd = ({ state: { status } }: Editor): boolean =>
   status.state === 'connected' && status.source.kind === 'etcd';
 
@@ -167,6 +169,7 @@ async function repeat(editor: Editor, { source, total, failure }: HistoryEntry):
   await controller.run();
   await settle();
   expect(editor.state.run).toMatchObject({ past: false, source });
+  expect(editor.state.tab, 'the open tab').toBe('rows');
   expect({ ...editor.state.run?.query }).toEqual({ ...emptyQuery, ...query });
   if (!failure) expect(rowsOf(editor), 'the rows of the entry').toHaveLength(total.returned);
 }
@@ -221,6 +224,16 @@ export const MOVES: Readonly<Record<string, Move>> = {
   'run at an old revision': list({ limit: '2' }, true),
   'run at an old revision without a limit': list({ limit: '' }, true),
   'run on old Deployments': list({ resource: 'deployments' }, true),
+  'return to the latest revision': {
+    isOffered: ({ state }) => state.query.resourceVersion !== '',
+    act: async ({ controller }) => {
+      controller.edit({ resourceVersion: '' });
+      controller.runHere();
+      await settle();
+      const { run } = controller.store.state;
+      expect(run).toMatchObject({ phase: 'done', query: { resourceVersion: '' } });
+    },
+  },
   'run again': {
     isOffered: (editor) => hasRun(editor) && editor.state.run?.phase === 'done',
     act: async (editor) => {
@@ -334,8 +347,10 @@ export const MOVES: Readonly<Record<string, Move>> = {
     act: async (editor) => {
       const { source, total } = editor.state.run!;
       const { view } = screenOf(editor);
+      const wasPinned = showsPinnedRun(editor);
       await editor.reloadWindow();
       await settle();
+      if (wasPinned) expect(showsPinnedRun(editor), 'the run is still the pinned one').toBe(true);
       await repeat(editor, { source, total } as HistoryEntry);
       expect(screenOf(editor).view).toEqual(view);
     },

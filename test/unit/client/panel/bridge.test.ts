@@ -399,6 +399,17 @@ it("stores a list's filter and sort with its entry, but no filter with a credent
   expect(history.entries()).toMatchObject([{ view: { filter: '', sort } }]);
 });
 
+it('sends the page the runs of a renamed etcd under its new name', async () => {
+  const { common, history, named } = await setup(new FakeServer({}));
+  const source = { kind: 'etcd', id: 'old' } as const;
+  await history.add({ at: 1, connection: 'old', source, query, requests: [], total });
+  await common.connections.formerNames.note('old', 'prod');
+  common.connections.noteSettings();
+  await expect
+    .poll(() => named('history').at(-1))
+    .toMatchObject([{ connection: 'prod', source: { kind: 'etcd', id: 'prod' } }]);
+});
+
 it('sends the page the whole list that it is to repeat', async () => {
   const { bridge, named } = await setup(new FakeServer({}));
   const view = { filter: 'web', sort: null };

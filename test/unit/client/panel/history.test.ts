@@ -67,7 +67,8 @@ describe('History', () => {
     await history.add(entry(1));
     await history.add(entry(2));
     const longer = { ...entry(1, 3), isContinued: true, follow: true };
-    expect(await history.add(longer)).toEqual([longer, entry(2)]);
+    await history.add(longer);
+    expect(history.entries()).toEqual([longer, entry(2)]);
   });
 
   it('ignores stored values that are not runs', () => {

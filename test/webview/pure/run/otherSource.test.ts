@@ -55,6 +55,21 @@ it.each<[string, ConnectionStatus, number]>([
   },
 );
 
+it('gives the runs of a renamed etcd its new name, but not a pin of another source', () => {
+  const run: Message[] = [
+    { type: 'run', query: emptyQuery, ...start },
+    { type: 'done', listId: 'l', done: data.done() },
+  ];
+  const pin: Message = { type: 'pin', isOn: true };
+  const onEtcd = after(listed, pin, status(data.connected('one')), ...run);
+
+  // Names of the same length have the same connection number.
+  const rename = status(data.connected('two'));
+  const renamed = { connection: 'two', source: { kind: 'etcd', id: 'two' } };
+  expect(after(onEtcd, pin, rename)).toMatchObject({ run: renamed, pinned: { run: renamed } });
+  expect(after(onEtcd, rename).pinned?.run.connection).toBe('prod');
+});
+
 it('keeps the pinned run after a switch', () => {
   const state = after(listed, { type: 'pin', isOn: true }, status(onContext('staging')));
   expect(state).toMatchObject({ run: null, pinned: { returned: 100 } });
