@@ -39,9 +39,10 @@ export function registerExplainList(router: Router, services: Services): void {
   router.handle('etcdList/explainList', async (params, call) => {
     await holder.describing;
     const sampled = params.measure
-      ? await onConnection(holder.required(), call.signal, (signal, connection) =>
-          measureStoredKeys(parseRequest(params, connection), connection, services, signal),
-        )
+      ? await onConnection(holder.required(), call.signal, async (signal, connection) => {
+          await connection.requireSameFile();
+          return measureStoredKeys(parseRequest(params, connection), connection, services, signal);
+        })
       : undefined;
     const stored = params.measure ? sampled?.stored : parseGivenKeys(params);
 

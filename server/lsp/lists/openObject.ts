@@ -32,6 +32,7 @@ import type { StoredObject } from '#engine/kube/decode/storedObject';
 /** Bytes shown of a value that is neither an object nor text. */
 const MAX_HEX_BYTES = 64 * 1024;
 const MASKED = '(masked)\n';
+const FROM_OLD_FILE = 'Another file has replaced this snapshot. This object is from the old file.';
 
 export function registerOpenObject(router: Router): void {
   router.handle('etcdList/openObject', async (params, { signal, connection }) => {
@@ -50,14 +51,19 @@ export function registerOpenObject(router: Router): void {
 
     await recallDefinition(params.resource, connection, signal);
     const object = { ...renderObject(stored, params, connection), ...historyKey(key, connection) };
-    if (revision === 0n || params.needsRevision === true) return object;
-    if (params.summaryOnly) return { ...object, text: '', ...(compacted && { isCompacted: true }) };
+    const compaction = compacted && ({ isCompacted: true } as const);
+    if (params.summaryOnly) return { ...object, text: '', ...compaction };
 
-    const note = compacted
-      ? `Revision ${String(revision)} is compacted: this is the latest state.`
-      : changedSince(stored, (await readAt(0n)).stored);
-    const warning = [note, object.warning].filter(Boolean).join('\n');
-    return { ...object, warning, ...(compacted && { isCompacted: true }) };
+    const notes: string[] = [];
+    if (await connection.source.etcd?.isReplaced?.()) notes.push(FROM_OLD_FILE);
+    if (compacted) {
+      notes.push(`Revision ${String(revision)} is compacted: this is the latest state.`);
+    } else if (revision !== 0n && params.needsRevision !== true) {
+      notes.push(changedSince(stored, (await readAt(0n)).stored));
+    }
+
+    const warning = [...notes, object.warning].filter(Boolean).join('\n');
+    return { ...object, warning, ...compaction };
   });
   router.handle('etcdList/openNamedObject', async (address, { signal, connection }) => {
     const { cluster, resource, namespace, name } = address;

@@ -307,11 +307,36 @@ describe('a backup', () => {
     renameSync(`${source.path}.new`, source.path);
     const usage = editor.client.request('etcdList/usage', { runId: 'a', isExact: false });
     await expect(usage).rejects.toThrow(REPLACED);
-    expect([await editor.run({}), await editor.refresh(), await editor.checkCluster()]).toEqual([
-      REPLACED,
-      REPLACED,
-      REPLACED,
+    await expect(editor.checkWorkspace()).rejects.toThrow(REPLACED);
+    const given = { keys: '', matchRate: '', objectSize: '', clustered: false };
+    const estimate = { query: query(), follow: false, measure: true, given };
+    await expect(editor.client.request('etcdList/explainList', estimate)).rejects.toThrow(REPLACED);
+    const answers = await Promise.all([
+      editor.run({}),
+      editor.refresh(),
+      editor.checkCluster(),
+      editor.history(),
+      editor.recover(),
+      editor.openNamed('pods', 'web-1'),
     ]);
+    expect(answers).toEqual(answers.map(() => REPLACED));
+  });
+
+  it('opens a listed row, and says if it is from a replaced file', async () => {
+    const { source, editor } = await start(asBackup);
+    const { client } = editor;
+    const how = { query: query({ namespace: 'shop' }), follow: false, confirmed: true };
+    const { total } = await client.request('etcdList/list', { ...how, listId: 'a' });
+    const { key } = rowsOf(client, 'a')[0]!;
+    const row = { key, revision: total.resourceVersion!, resource: 'pods', reveal: false };
+    const before = await client.request('etcdList/openObject', row);
+    expect(before.warning).toBe('');
+
+    source.update();
+    expect(await client.request('etcdList/openObject', row)).toEqual({
+      ...before,
+      warning: 'Another file has replaced this snapshot. This object is from the old file.',
+    });
   });
 
   it('still gives the next page of a list that began before', async () => {

@@ -14,7 +14,7 @@ import { waitFor } from '#test/waitFor';
 import { inThisThread } from '../../support/inThisThread';
 
 /** Returns the message of a request that fails. */
-const orRefusal = <T>(request: Promise<T>): Promise<T | string> =>
+export const orRefusal = <T>(request: Promise<T>): Promise<T | string> =>
   request.catch((error: unknown) => {
     if (error instanceof ResponseError) return error.message;
     throw error;
@@ -149,6 +149,26 @@ export class Editor {
   async checkWorkspace() {
     const result = await this.client.request('etcdList/checkWorkspace', null);
     return { ...result, problems: this.problems };
+  }
+
+  /** "Show deleted objects" of the Pods. */
+  history() {
+    const params = { subject: { resource: 'pods' }, limit: 20, confirmed: true };
+    return orRefusal(this.client.request('etcdList/history', params));
+  }
+
+  /** "Show manifests for recovery" of the namespace. */
+  recover() {
+    const params = { subject: { namespace: 'shop' }, confirmed: true, showSecrets: false };
+    return orRefusal(this.client.request('etcdList/recover', params));
+  }
+
+  /** Follows a link to a stored object. */
+  async openNamed(resource: string, name: string) {
+    const status = await this.client.request('etcdList/status', null);
+    const cluster = status.state === 'connected' ? status.name : '';
+    const address = { cluster, resource, namespace: 'shop', name };
+    return orRefusal(this.client.request('etcdList/openNamedObject', address));
   }
 
   /** The Problems view, as `FILE: CODE: MESSAGE`. */

@@ -8,7 +8,7 @@ import type { ListQuery } from '#protocol/model';
 import { seeded, type Random } from '#test/seeded';
 import { tempFolder } from '#test/tempFolder';
 import { asBackup, asContext, asDemo, Cluster } from './cluster';
-import { Editor } from './editor';
+import { Editor, orRefusal } from './editor';
 
 export const SOURCES = { context: asContext, demo: asDemo, backup: asBackup };
 
@@ -103,12 +103,17 @@ const ACTIONS: Record<string, (editor: Editor) => Promise<unknown>> = {
     Object.entries(RUNS).map(([name, query]) => [name, (editor: Editor) => editor.run(query)]),
   ),
   'the cluster check': (editor) => editor.checkCluster(),
-  'the workspace check': (editor) => editor.checkWorkspace(),
+  'the workspace check': (editor) => orRefusal(editor.checkWorkspace()),
+  'the history of the Pods': (editor) => editor.history(),
+  'the recovery of a namespace': (editor) => editor.recover(),
+  'a link to an object': (editor) => editor.openNamed('pods', 'web-1'),
   Refresh: async (editor) => {
     const answer = await editor.refresh();
     return typeof answer === 'string' ? answer : [answer, await editor.look()];
   },
 };
+
+type Action = [name: string, act: (editor: Editor) => Promise<unknown>];
 
 export interface Difference {
   readonly events: readonly string[];
@@ -160,19 +165,29 @@ export async function findStaleAnswers(
     if (changed) actions.unshift(...actions.splice(check, 1));
 
     const fresh = await start();
-    for (const [action, act] of actions) {
-      let old = await act(editor);
-      if (kind === 'backup' && typeof old === 'string' && old.includes('has replaced')) {
-        await source.connect(editor.client);
-        await editor.look();
-        old = await act(editor);
-      }
-
+    const compare = async ([action, act]: Action, old: unknown): Promise<void> => {
       const answers = { old, fresh: await act(fresh) };
       if (!isDeepStrictEqual(answers.old, answers.fresh)) {
         differences.push({ events: events.slice(0, step + 1), action, ...answers });
       }
+    };
+
+    // Every action must meet the replaced backup, so it is opened again only after the last one.
+    const refused: Action[] = [];
+    for (const [action, act] of actions) {
+      const old = await act(editor);
+      const isRefused =
+        kind === 'backup' && typeof old === 'string' && old.includes('has replaced');
+      if (isRefused) refused.push([action, act]);
+      else await compare([action, act], old);
     }
+
+    if (refused.length > 0) {
+      await source.connect(editor.client);
+      await editor.look();
+    }
+
+    for (const [action, act] of refused) await compare([action, act], await act(editor));
 
     await fresh.client.stop();
 
