@@ -146,6 +146,13 @@ describe.skipIf(missing)('typing', () => {
       expect(await textBeforeCursor(code, name)).toBe(wanted);
     });
 
+    it('offers without Ctrl+Space, even if the keys come faster than the answers', async () => {
+      const { keyboard } = workbench().page;
+      await keyboard.press('Control+A');
+      await keyboard.type('kubectl get po -l app=ca');
+      await expect.poll(() => suggestions().allInnerTexts()).toContain('cart');
+    });
+
     it('offers only resources that the API server lists', async () => {
       await offer('kubectl get pod', 'pods');
       const names = await suggestions().allInnerTexts();

@@ -34,25 +34,28 @@ function setUp(stored: Partial<StoredLabels> = {}) {
   return { desk, parts, document: documentOf(text, uri, 'etcdlist') };
 }
 
+/** Shows nothing. VS Code asks again only for an incomplete list that has a row. */
+const ASKS_AGAIN = { isIncomplete: true, items: [{ filterText: ' ' }] };
+
 describe('completion', () => {
-  it('returns an incomplete list if the text changed during the analysis', async () => {
+  it('makes the editor ask again if the text changed during the analysis', async () => {
     const { desk, parts, document } = setUp();
     desk.hold();
     const asked = complete(parts, document, at(5), signal);
     change(document, `${text}x`);
     desk.letGo();
-    expect(await asked).toEqual({ isIncomplete: true, items: [] });
+    expect(await asked).toMatchObject(ASKS_AGAIN);
   });
 
-  it('returns an incomplete list if the text changed while it waited for etcd', async () => {
+  it('makes the editor ask again if the text changed while it waited for etcd', async () => {
     const { parts, document } = setUp({
       whenNamespaces: () => {
-        change(document, `x${text}`);
+        change(document, text.replace('-n w', '-n we'));
         return Promise.resolve(['web']);
       },
     });
     const answer = await complete(parts, document, at(NAMESPACE), signal);
-    expect(answer).toEqual({ isIncomplete: true, items: [] });
+    expect(answer).toMatchObject(ASKS_AGAIN);
   });
 
   it.each([
