@@ -31,8 +31,9 @@ export function judgeRecovery(search: Omit<FoundObjects, 'objects'>, plan: Recov
 /** Whether a deleted claim or a replaced Secret may have gone unnoticed, since nobody agreed to a replay. */
 export const lacksConsent = ({
   unsearchedEarlier,
-}: Pick<FoundObjects, 'unsearchedEarlier'>): boolean =>
-  unsearchedEarlier?.reason === 'notConfirmed';
+  otherDeletions,
+}: Pick<FoundObjects, 'unsearchedEarlier' | 'otherDeletions'>): boolean =>
+  [unsearchedEarlier, otherDeletions?.unsearched].some((each) => each?.reason === 'notConfirmed');
 
 /** Whether the namespace of one named object has also lost a claim, or something that its Pods use. */
 export const lacksNeeded = ({ otherDeletions }: Pick<FoundObjects, 'otherDeletions'>): boolean =>

@@ -23,10 +23,12 @@ const SOURCE_LINE =
 /** A time or a level. Behind it, a log may have anything, such as a function's call. */
 const LOG_MARK =
   /\b\d\d:\d\d:\d\d|T\d\d:\d\d|^\[?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)\b(?! ?=)/m;
+/** A request as it was sent, or a stack trace. A report may have either beside the program's code. */
+const OUTPUT_LINE = /^(?:GET (?:\/|https?:)|Traceback \()/m;
 
 /** Whether a text is a program, which may add a limit or a selector far from a path. */
 export const isSourceCode = (text: string): boolean =>
-  SOURCE_LINE.test(text) && !LOG_MARK.test(text);
+  SOURCE_LINE.test(text) && !LOG_MARK.test(text) && !OUTPUT_LINE.test(text);
 
 /** The last request of a text that reads objects. A request without a method counts as a GET. */
 export function findLastRequest(text: string): LastRequest | undefined {

@@ -68,9 +68,9 @@ function describeOthers(
     ...printCommands([...needed, ...rest], options),
   ];
   if (unsearched) {
-    items.push(
-      "Did not finish the search for the namespace's other deletions. A snapshot shows them.",
-    );
+    const advice =
+      unsearched.reason === 'notConfirmed' ? options.searchFurther : 'A snapshot shows them.';
+    items.push(`Did not finish the search for the namespace's other deletions. ${advice}`);
   }
 
   return items;

@@ -175,7 +175,7 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
 
   let heading = 'Create the objects';
   if (lacksConsent(recovery.search)) {
-    heading = 'First search for earlier deletions, as described above. Then create this file';
+    heading = 'First search for other deletions, as described above. Then create this file';
   }
 
   // A workload or an operator that starts without its old claim gets an empty disk.

@@ -311,6 +311,12 @@ describe('explain SCRIPT', () => {
 
   it.each([
     ['a log that says import', 'import started\n10:00:01 fetching /api/v1/pods?limit=7'],
+    ['a log of requests', 'import failed\nGET https://h/api/v1/pods?limit=7 200 OK'],
+    ['a report with code', '```\nimport os\n```\nIt sends:\n```\nGET /api/v1/pods?limit=7\n```'],
+    [
+      'a stack trace below its program',
+      'import os\nTraceback (most recent call last):\nMax retries exceeded with url: /api/v1/pods?limit=7',
+    ],
     ['a log of a call', '2026-03-01T10:00:01Z call_api(GET, "/api/v1/pods?limit=7") took 3s'],
     ['a log without times', 'ERROR ApiError("/api/v1/pods?limit=7")'],
     ['a shell script', '#!/usr/bin/env sh\nwget -qO- https://api.invalid/api/v1/pods?limit=7'],

@@ -225,6 +225,7 @@ describe('surprises', () => {
     ['pods -l a=b --limit=5 --verbose', 'no remainingItemCount'],
     ['po --field-selector status.phase=Running', 'CrashLoopBackOff'],
     ['po --field-selector status.phase!=Running', 'misses Pods in CrashLoopBackOff'],
+    ['po --field-selector status.phase!=Running', '--contains CrashLoopBackOff in place of'],
   ])('explain %s says "%s"', async (query, text) => {
     const { stderr } = await runCommand(['explain', ...query.split(' ')]);
     expect(stderr.split('\n')).toEqual([expect.stringContaining(text), '']);

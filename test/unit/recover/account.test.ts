@@ -431,7 +431,7 @@ it('needs a check if nobody allowed the search for earlier deletions', () => {
   const refused = { unsearchedEarlier: unsearched };
   const tooLong = { unsearchedEarlier: { ...unsearched, reason: 'tooMany' } } as const;
   expect(recoveryOf([web], refused).verdict).toBe('needsCheck');
-  expect(text([web], refused)).toContain('5. First search for earlier deletions');
+  expect(text([web], refused)).toContain('5. First search for other deletions');
   expect(recoveryOf([web], tooLong).verdict).toBe('complete');
 });
 
