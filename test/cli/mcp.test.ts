@@ -289,20 +289,25 @@ describe('the tools on an API server of 1.30 with 300,000 Pods', () => {
     },
   };
   const pod = { metadata: { namespace: 'a', name: 'p', annotations: { a: 'x'.repeat(5000) } } };
-  const fullPage = (limit: number) => ({
+  const fullPage = (limit: number, remainingItemCount: number) => ({
     apiVersion: 'v1',
     kind: 'PodList',
-    metadata: { resourceVersion: '7', continue: 'x', remainingItemCount: 300_000 },
+    metadata: { resourceVersion: '7', continue: 'x', remainingItemCount },
     items: Array.from({ length: limit }, () => pod),
   });
   const kubeconfig = join(folder, 'kubeconfig');
 
-  async function start(...flags: string[]) {
+  async function start({ flags = [] as string[], metrics = '' } = {}) {
     const server = await startFakeApiServer(({ url = '' }, response) => {
       const { pathname, searchParams } = new URL(url, 'https://server.invalid');
+      if (pathname === '/metrics' && metrics !== '') {
+        response.end(metrics);
+        return;
+      }
+
       const limit = Number(searchParams.get('limit') ?? 1);
-      const reply = /^\/api\/v1\/(pods|secrets)$/.test(pathname)
-        ? fullPage(limit)
+      const reply = /^\/api\/v1\/(pods|secrets|namespaces\/a\/secrets)$/.test(pathname)
+        ? fullPage(limit, pathname.includes('/namespaces/') ? 250_000 : 300_000)
         : replies[pathname];
       response.writeHead(reply ? 200 : 404).end(JSON.stringify(reply ?? { kind: 'Status' }));
     });
@@ -327,8 +332,20 @@ describe('the tools on an API server of 1.30 with 300,000 Pods', () => {
     expect(large.json['error']).toMatch(/would read about [\d.]+ GB from etcd/);
   });
 
+  it("send a small list of a namespace's Secrets if the metrics have only their mean size", async () => {
+    const metrics = `apiserver_resource_objects{group="",resource="secrets"} 300000
+apiserver_resource_size_estimate_bytes{group="",resource="secrets"} 1.5e+09
+`;
+    const { mcp } = await start({ metrics });
+    const list = { resource: 'secrets', namespace: 'a' };
+    const small = await mcp.call('run_list', { ...list, limit: 100 });
+    expect(small.json).toMatchObject({ receipt: { rows: 100 } });
+    const large = await mcp.call('run_list', { ...list, labelSelector: 'a=b' });
+    expect(large.json['error']).toMatch(/would read about [\d.]+ GB from etcd/);
+  });
+
   it.each(['.', 'prod'])('refuse another cluster under the context %s', async (context) => {
-    const { server, mcp } = await start(`--context=${context}`);
+    const { server, mcp } = await start({ flags: [`--context=${context}`] });
     writeFileSync(kubeconfig, kubeconfigText({ server: `${server.url}/other` }));
     const { json } = await mcp.call('run_list', { resource: 'pods', limit: 1 });
     expect(json['error']).toMatch(/may now be another cluster.*restart this command or MCP server/);

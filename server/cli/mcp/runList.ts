@@ -116,13 +116,28 @@ function describeBytes(
   };
 }
 
-/** A figure's likely value, or its highest if that is in doubt. */
-const expected = (figure: Figure | undefined): number | undefined =>
-  figure?.doubt ? figure.high : figure?.likely;
+type EtcdFigures = Pick<RequestCost, 'etcd'>;
+type CostInDoubt = EtcdFigures & { readonly otherwise?: { readonly cost: EtcdFigures } };
 
-/** Guesses the size of a list of Secrets from the one that was read, so that not every such list is refused. */
+/** What a list probably reads from etcd. If the watch cache may serve it instead, the costlier case counts. */
+export function expectedRead(
+  cost: CostInDoubt | undefined,
+  name: 'keys' | 'bytes',
+): number | undefined {
+  const figure = cost?.etcd[name];
+  if (figure === undefined) return undefined;
+
+  // The span's upper end would also include the error of the sample.
+  const other = cost?.otherwise?.cost.etcd[name];
+  if (other !== undefined) return Math.max(figure.likely, other.likely);
+
+  const mayBeCached = cost?.etcd.keys?.low === 0;
+  return mayBeCached ? figure.high : figure.likely;
+}
+
+/** Guesses the size of a list of Secrets from that of one, so that not every such list is refused. */
 function guessSecretBytes({ cost, estimate }: ExplainAnswer): number | undefined {
-  const keys = expected(cost?.etcd.keys);
+  const keys = expectedRead(cost, 'keys');
   const bytes = estimate?.stored.oneSecretBytes;
   return keys === undefined || bytes === undefined ? undefined : keys * bytes;
 }
@@ -144,7 +159,7 @@ async function refuseIfLarge(
   // A watch cache or an aggregated server answers without reading this etcd.
   if (cost?.etcd.keys?.high === 0 || way === 'otherServer') return cost;
 
-  const bytes = expected(cost?.etcd.bytes) ?? guessSecretBytes(explained);
+  const bytes = expectedRead(cost, 'bytes') ?? guessSecretBytes(explained);
   if (bytes !== undefined && bytes <= MAX_LIST_BYTES) return cost;
 
   call.offer(command);
