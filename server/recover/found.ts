@@ -53,6 +53,8 @@ export interface OtherDeletions {
   readonly objects: readonly (EarlierDeletion & { readonly isNeeded: boolean })[];
   /** Set if `objects` may lack some. */
   readonly unsearched?: Unsearched | undefined;
+  /** The named object is printed as it is now, so it was not lost with the others. */
+  readonly isCurrent: boolean;
 }
 
 /** A volume that is not among the objects, and names or was bound to a claim that is. */

@@ -29,11 +29,13 @@ export function judgeRecovery(search: Omit<FoundObjects, 'objects'>, plan: Recov
 }
 
 /** Whether a deleted claim or a replaced Secret may have gone unnoticed, since nobody agreed to a replay. */
-export const lacksConsent = ({
+export function lacksConsent({
   unsearchedEarlier,
   otherDeletions,
-}: Pick<FoundObjects, 'unsearchedEarlier' | 'otherDeletions'>): boolean =>
-  [unsearchedEarlier, otherDeletions?.unsearched].some((each) => each?.reason === 'notConfirmed');
+}: Pick<FoundObjects, 'unsearchedEarlier' | 'otherDeletions'>): boolean {
+  const others = otherDeletions?.isCurrent === false ? otherDeletions.unsearched : undefined;
+  return [unsearchedEarlier, others].some((each) => each?.reason === 'notConfirmed');
+}
 
 /** Whether the namespace of one named object has also lost a claim, or something that its Pods use. */
 export const lacksNeeded = ({ otherDeletions }: Pick<FoundObjects, 'otherDeletions'>): boolean =>

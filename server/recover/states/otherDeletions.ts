@@ -23,7 +23,7 @@ const REFERENCES: readonly [RegExp, string][] = [
 /** Finds what else was deleted in an object's namespace, and marks what the object probably needs. */
 export async function findOtherDeletions(
   finder: StateFinder,
-  { namespace, kind, value }: FoundObject,
+  { namespace, kind, value, revision }: FoundObject,
   found: ReadonlyMap<RawKey, FoundObject>,
   deletedEarlier: readonly EarlierDeletion[],
 ): Promise<OtherDeletions> {
@@ -60,7 +60,7 @@ export async function findOtherDeletions(
     ...each,
     isNeeded: each.resource === CLAIMS || used.has(`${each.resource}/${each.name}`),
   }));
-  return { objects, unsearched };
+  return { objects, unsearched, isCurrent: revision === latest };
 }
 
 /** The objects that a spec refers to, such as ConfigMaps and Secrets, each as `RESOURCE/NAME`. */

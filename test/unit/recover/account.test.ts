@@ -741,7 +741,9 @@ describe('what the user must check', () => {
     const map = { ...deleted('ConfigMap', 'a', 30), isNeeded: false };
     const secret = { ...deleted('Secret', 'b', 20), isNeeded: true };
     const commands = (...objects: (typeof map)[]) =>
-      text([web], { otherDeletions: { objects } }).match(/recover .*(?= SOURCE)/g);
+      text([web], { otherDeletions: { isCurrent: false, objects } }).match(
+        /recover .*(?= SOURCE)/g,
+      );
     expect(commands(map, secret)).toEqual([
       'recover secrets b -n shop --revision=20 --show-secrets',
       'recover configmaps a -n shop --revision=30',
@@ -756,7 +758,7 @@ describe('what the user must check', () => {
       ...deleted('RoleBinding', name, 30),
       isNeeded: false,
     }));
-    const account = text([web], { otherDeletions: { objects } });
+    const account = text([web], { otherDeletions: { isCurrent: false, objects } });
     const fileName: unknown = expect.stringMatching(/^recovered-30-[\da-f]+\.yaml$/);
     expect([...new Set(account.match(/(?<= > ).*/g))]).toEqual([fileName, fileName]);
   });
