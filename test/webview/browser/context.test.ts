@@ -435,7 +435,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       );
       expect(panel.host.called('list')).toEqual([]);
       await panel.button('Run on prod').click();
-      await panel.page.getByRole('table', { name: 'Requests to etcd' }).waitFor();
+      await panel.page.getByRole('grid', { name: 'Rows' }).getByRole('gridcell').first().waitFor();
       expect(panel.host.called('connect')).toEqual([]);
     });
   });

@@ -317,4 +317,17 @@ describe.skipIf(noBrowser)('round trips', () => {
     await choose(1);
     await panel.page.getByText('History no longer has the requests of this run.').waitFor();
   });
+
+  it('counts no filtered rows for a run from the history, which has none', async () => {
+    const entry = { ...data.history[0]!, view: { filter: 'web', sort: null } };
+    await open({ prepare: (host) => void (host.start = { ...data.start(), history: [entry] }) });
+    await panel.unfold('More');
+    await panel.button('History').click();
+    await panel.page.getByRole('menuitem').first().click();
+    await panel.page.getByRole('tab', { name: 'Results' }).click();
+    await expect
+      .poll(() => panel.page.getByRole('textbox', { name: 'Filter' }).inputValue())
+      .toBe('web');
+    expect(await panel.page.locator('.grid-tools .count').textContent()).toBe('');
+  });
 });
