@@ -90,7 +90,8 @@ it("explains a logged request for the log's version", async () => {
   };
   for (const of of [null, source]) {
     const { summary, versionFrom } = await explain(of);
-    expect(summary.answer).toMatch(/1\.31.*from the log/);
+    expect(summary.answer).toContain('Kubernetes 1.31');
+    expect(summary.plan?.yours?.server).toMatch(/1\.31.*from the log/);
     expect(versionFrom).toEqual({ kind: 'auditLog' });
   }
 });

@@ -291,7 +291,7 @@ describe('cancelling a probe', () => {
     source.cancel();
     expect((await answer).failure.code).toBe('cancelled');
     await waitFor(() => call.cancelled);
-    expect(await client.request('etcdList/status', null)).toEqual(before);
+    expect(await client.request('etcdList/status', null)).toEqual({ ...before, refreshes: 1 });
     heal();
     expect(await client.request('etcdList/probe', null)).toMatchObject({
       rangeStream: { answer: 'supported' },

@@ -55,7 +55,7 @@ it('bounds a sample without a match, and prefers a run to it', async () => {
   const given = { keys: '1300', matchRate: '', objectSize: '', clustered: false, sample };
   const question = { query: run.query, follow: true, measure: false, given };
   const before = await client.request('etcdList/explainList', question);
-  expect(before.summary.answer).toMatch(/sends fewer than \d+\./);
+  expect(before.summary.answer).toMatch(/sends 0 to \d+ Pods/);
   const ran = { isWalk: false, given: givenByRun(run)! };
   const { summary } = await client.request('etcdList/explainList', { ...question, run: ran });
   expect(summary.answer).toContain('sends 30.');
