@@ -57,7 +57,7 @@ export function makeViews(core: CoreServices, recent: RecentTree): Views {
     historyView,
     ...makeReports(core, { panel, objects, access }),
     explorer: new Explorer({ lsp, status, connections, panel, recent, historyView }),
-    clusterProblems: new ClusterProblems(lsp, status),
+    clusterProblems: new ClusterProblems(lsp, status, objects),
   };
 }
 

@@ -21,6 +21,7 @@ import { withRuleLink } from '../language/ruleLink';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
+import type { ObjectDocuments } from './objectDocuments';
 
 const ALL = 'All namespaces';
 
@@ -32,6 +33,7 @@ export class ClusterProblems {
   constructor(
     private readonly lsp: LspCaller,
     private readonly store: Pick<StatusStore, 'status' | 'changed'>,
+    private readonly objects: Pick<ObjectDocuments, 'rereadNamed'>,
   ) {
     this.subscription = store.changed.on(() => {
       if (!isStillOpen(this.checkedOn, store.status)) this.problems.clear();
@@ -61,6 +63,8 @@ export class ClusterProblems {
       throw refused('The connection changed during the check. Start it again.');
     }
 
+    // A new problem must not lead to the text that its object had at an earlier check.
+    this.objects.rereadNamed();
     this.checkedOn = handle;
     this.problems.clear();
     for (const [uri, all] of groupBy(result.problems, (each) => each.uri)) {

@@ -122,6 +122,15 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     await window.showTextDocument(uri, { viewColumn: ViewColumn.Beside, preview: true });
   }
 
+  /** Reads again the documents that were opened by name on the connected cluster. */
+  rereadNamed(): void {
+    const { name } = takeHandle(this.store.status);
+    for (const { uri } of workspace.textDocuments) {
+      const address = uri.scheme === objectScheme ? addressIn(uri.query) : undefined;
+      if (address?.cluster === name) this.changed.fire(uri);
+    }
+  }
+
   provideCodeLenses({ uri }: { readonly uri: Uri }): CodeLens[] {
     const shown = this.shown.get(uri.toString());
     const lens = (title: string, command: string, ...more: string[]): CodeLens =>

@@ -26,8 +26,9 @@ function setup({ isLarge = false, contextNamespace = undefined as string | undef
   const status = { state: 'connected', connectionNumber: 1, contextNamespace };
   const changed = new Emitter<void>();
   const store = { status, changed } as unknown as StatusStore;
-  const problems = new ClusterProblems({ request } as unknown as LspCaller, store);
-  return { problems, requests, status, changed };
+  const objects = { rereadNamed: vi.fn() };
+  const problems = new ClusterProblems({ request } as unknown as LspCaller, store, objects);
+  return { problems, requests, status, changed, objects };
 }
 
 it('ends with one line, and keeps the problems until another cluster is connected', async () => {
@@ -45,6 +46,12 @@ it('ends with one line, and keeps the problems until another cluster is connecte
   status.connectionNumber = 2;
   changed.fire();
   expect(diagnostics.size).toBe(0);
+});
+
+it('reads the open objects again, since its problems lead to them', async () => {
+  const { problems, objects } = setup();
+  await problems.check();
+  expect(objects.rereadNamed).toHaveBeenCalledOnce();
 });
 
 it('lists the other selectors, unmatched ones first, and opens the object of the chosen one', async () => {

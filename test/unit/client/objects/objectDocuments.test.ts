@@ -48,6 +48,20 @@ describe('ObjectDocuments', () => {
     expect(opened().map(({ path }) => path)).toEqual(['/web/a (prod).yaml', '/web/a (old).yaml']);
   });
 
+  it('reads again only the objects that were opened by name on the connected cluster', () => {
+    const { documents } = setup();
+    const named = (cluster: string) => ({
+      scheme: 'etcd-list',
+      query: JSON.stringify({ cluster, resource: 'pods', namespace: 'web', name: 'a' }),
+    });
+    const listed = { scheme: 'etcd-list', query: 'an id' };
+    workspace.textDocuments = [named('prod'), named('old'), listed].map((uri) => ({ uri }));
+    const reread: Uri[] = [];
+    documents.onDidChange((uri) => reread.push(uri));
+    documents.rereadNamed();
+    expect(reread).toEqual([named('prod')]);
+  });
+
   it('opens at the field that a search found, below the comments', async () => {
     const wholeText = 'kind: Pod\nmanagedFields: []\n';
     const found = { line: 1, isWhole: true };
