@@ -47,8 +47,10 @@ export class LastRuns {
 
 function keyOf(
   uri: string,
-  { query, continueOf, follow, context, kubeconfig }: FileRequest,
+  { query, unresolved, continueOf, follow, context, kubeconfig }: FileRequest,
 ): string {
-  const texts = Object.entries(query).sort(([a], [b]) => (a < b ? -1 : 1));
+  // A run can discover a CRD, and must still belong to its query afterwards.
+  const written = { ...query, ...unresolved, isNamespaceAssumed: undefined };
+  const texts = Object.entries(written).sort(([a], [b]) => (a < b ? -1 : 1));
   return JSON.stringify([uri, continueOf, follow, context, kubeconfig, texts]);
 }

@@ -37,7 +37,10 @@ export async function fileQueries(
 
 function fileQueryOf(document: TextDocument, query: Query): FileQuery {
   const { name = '', title = '', span, anchor, form, problem, changesTarget, stopReason } = query;
-  const request = query.request === undefined ? null : fileRequestOf(query.request);
+  const { unresolved } = query;
+  const request = query.request
+    ? { ...fileRequestOf(query.request), ...(unresolved && { unresolved }) }
+    : null;
   const heading =
     form === 'yaml' && request
       ? queryText(request.query)

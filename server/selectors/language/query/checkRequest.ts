@@ -61,6 +61,7 @@ export interface CheckedRequest {
   readonly diagnostics: readonly Diagnostic[];
   readonly request: QueryRequest | undefined;
   readonly sent?: QueryRequest;
+  readonly unresolved?: Pick<QueryRequest, 'resource' | 'namespace'>;
   readonly selector: SelectorInfo;
   readonly selectorSpans: readonly Span[];
   readonly target: SelectorTarget;
@@ -119,10 +120,12 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
     diagnostics.push(...context.names.checkSource({ request, target: from }, valueSpan(continued)));
   }
 
+  const unresolved = target?.isFromDefinition && withoutDefinitions(parsed, context.options);
   return {
     diagnostics,
     request,
     ...(written && { sent: written }),
+    ...(unresolved && { unresolved }),
     selector: selectorInfo(parsed, request, from, selectors.requirements),
     selectorSpans: selectors.spans,
     target: from,
@@ -133,6 +136,17 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
       ...continueSemanticTokens(parsed),
     ],
   };
+}
+
+/** The resource and namespace that a request has while no CRD is known. */
+function withoutDefinitions(
+  parsed: ParsedRequest,
+  options: QueryFileOptions,
+): CheckedRequest['unresolved'] {
+  const noCrds = { ...options, customResources: [], suggests: false };
+  const target = parsed.resource && resolveQueryResource(parsed.resource, noCrds, []);
+  if (target === undefined) return undefined;
+  return { resource: target.resource, namespace: checkNamespace(parsed, target, noCrds, []) };
 }
 
 function selectorInfo(

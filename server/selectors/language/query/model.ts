@@ -98,6 +98,8 @@ export interface Query {
   readonly request: QueryRequest | undefined;
   /** The request, even if an API server would refuse it. Absent if nothing can be sent. */
   readonly sent?: QueryRequest;
+  /** Set if a CRD has resolved the request: its resource and namespace without that CRD. */
+  readonly unresolved?: Pick<QueryRequest, 'resource' | 'namespace'>;
   /** The message of its first error. */
   readonly problem?: string;
   /** The line is a command such as `kubectx`, after which the queries would read something else. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
+import { LastRuns } from '#client/queries/lastRuns';
 import { fileQueries, fileRequestOf } from '#lsp/language/fileQueries';
 import { MAX_QUERIES_WITH_LENSES, queryLenses } from '#lsp/language/queryLenses';
 import { query } from '../../client/support';
@@ -140,4 +141,26 @@ it('treats a negative limit as none, and keeps a literal token', () => {
   });
   const want = { ...query, limit: '', continueToken: 'eyJ2' };
   expect(request).toEqual({ query: want, continueOf: null, follow: false });
+});
+
+it.each([
+  ['kubectl get wd -n shop', true],
+  ['kubectl get widgets', true],
+  ['kubectl get widget', false],
+  ['list widgets.example.com -n shop', false],
+  ['GET /apis/example.com/v1/widgets', true],
+])('keeps the last run of %j once its CRD is known (namespaced: %s)', async (line, namespaced) => {
+  const { worker } = inProcessWorker();
+  const file = document(`${line}\n###\nkubectl get gadgets -n shop\n`);
+  const requests = async () => (await fileQueries(worker, file))!.queries.map((it) => it.request!);
+  const runs = new LastRuns();
+  const run = { at: 1, connection: 1 };
+  const [before] = await requests();
+  runs.put(file.uri, before!, run);
+
+  const widgets = { group: 'example.com', plural: 'widgets', otherNames: ['widget', 'wd'] };
+  worker.setCustomResources([{ ...widgets, namespaced, selectablePaths: [] }]);
+  const after = await requests();
+  expect(after[0]).not.toEqual(before);
+  expect(after.map((request) => runs.of(file.uri, request))).toEqual([run, undefined]);
 });
