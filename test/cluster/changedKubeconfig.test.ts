@@ -127,7 +127,7 @@ const FOREIGN: Change[] = [
 describe.skipIf(kubectl === undefined).each([
   ['directly', {}],
   ['through kubectl', { 'only-for-kubectl': true }],
-])('%s', (way, userFields) => {
+])('%s', (_way, userFields) => {
   describe.each(Object.entries({ editor, mcp, 'get -w': watch }))('%s', (_name, connect) => {
     /** Connects, and then lets the server refuse the first token. */
     async function start(status = 401) {
@@ -154,15 +154,14 @@ describe.skipIf(kubectl === undefined).each([
       });
     }
 
-    it.each(GONE)('outlasts a file that is %s', async (_, edit) => {
+    it.each(GONE)('takes no new token while the file is %s', async (_, edit) => {
       const cluster = await start();
       cluster.write('new', 'token');
       edit(cluster);
-      if (connect === mcp || way !== 'directly') {
-        expect(await cluster.read()).not.toBe('ok');
-        expect(cluster.gotNewToken()).toBe(false);
-        cluster.restore();
-      }
+      expect(await cluster.read()).toMatch(/missing or empty/);
+      expect(cluster.gotNewToken()).toBe(false);
+
+      cluster.restore();
       expect(await cluster.read()).toBe('ok');
     });
 

@@ -28,7 +28,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
     "`test/costs` checks what is said of the user's API server",
     /^(?:Your API server|This run|A server without a watch cache|With resourceVersion=0, its watch cache)\b.*\n/gm,
   ],
-  ['a context hides who served the later pages', /^Later pages come from etcd if .*\n/gm],
+  ['only an API server sends what a search drops', /^An API server cannot search: .*\n/gm],
   ['only an API server has counters', /^To measure it, add --server-counters\.\n/gm],
   ['only etcd is searched by reading CRDs', /^note: reading .*CRDs? .*\n/gm],
   ['only an API server converts built-in objects', /^note: showing the stored version .*\n/gm],

@@ -58,7 +58,7 @@ it('bounds a sample without a match, and prefers a run to it', async () => {
   expect(before.summary.answer).toMatch(/sends 0 to \d+ Pods/);
   const ran = { isWalk: false, given: givenByRun(run)! };
   const { summary } = await client.request('etcdList/explainList', { ...question, run: ran });
-  expect(summary.answer).toContain('sends 30.');
+  expect(summary.answer).toContain('sends 30 Pods.');
   expect(summary.basis).toContain('this run');
 });
 

@@ -42,6 +42,8 @@ export class SharedLogin {
   private isOutdated = false;
   /** The user cancelled a login, and none has succeeded since. */
   private wasCancelled = false;
+  /** Why the latest login has kept its token, although the token file may have a newer one. */
+  whyTokenIsKept: KubeconfigGoneError | undefined;
 
   constructor(
     private settings: ContextSettings,
@@ -135,15 +137,15 @@ export class SharedLogin {
     return Boolean(this.settings.user.exec) && this.options.clock.monotonic() < this.pausedUntil;
   }
 
-  /** Reads the kubeconfig again. Returns false if a file is missing, so that the old settings serve. */
-  private async updateSettings(options: KubectlOptions): Promise<boolean> {
+  /** Reads the kubeconfig again. Returns the error if a file is missing, so that the old settings serve. */
+  private async updateSettings(options: KubectlOptions): Promise<KubeconfigGoneError | undefined> {
     try {
       this.settings = await this.readSettings(options);
       this.isOutdated = false;
-      return true;
+      return undefined;
     } catch (error) {
       const lacksToken = this.settings.user.tokenFile !== '' && this.previous === undefined;
-      if (error instanceof KubeconfigGoneError && !this.isOutdated && !lacksToken) return false;
+      if (error instanceof KubeconfigGoneError && !this.isOutdated && !lacksToken) return error;
 
       this.isOutdated ||= error instanceof KubeconfigChangedError;
       throw error;
@@ -155,11 +157,13 @@ export class SharedLogin {
     const { canPrompt, lendTerminal, showLogin, clock } = this.options;
     this.failure = undefined;
     this.hasMessage = false;
-    const isConfirmed = await this.updateSettings(options);
+    const missing = await this.updateSettings(options);
 
     // Without the kubeconfig, we cannot tell whose token its token file now holds.
-    const mayReadToken = isConfirmed || isServiceAccountToken(this.settings.user.tokenFile);
-    const keptToken = mayReadToken ? undefined : this.previous?.token;
+    const { tokenFile } = this.settings.user;
+    const mayBeForeign = tokenFile !== '' && !isServiceAccountToken(tokenFile);
+    this.whyTokenIsKept = mayBeForeign ? missing : undefined;
+    const keptToken = this.whyTokenIsKept && this.previous?.token;
     const wait: LoginWait = new LoginWait(showLogin, () => {
       if (this.options.limitsLogin === true) return;
 
