@@ -13,6 +13,7 @@ import { MAX_NAMESPACES } from '../../server/engine/sources/source';
 import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
 import { MAX_SHOWN_CHANGES } from '../../server/protocol/messages/historyParams';
 import { MAX_CLIENT_LISTS } from '../../server/protocol/messages/serve';
+import { MAX_KEPT_ROWS } from '../../server/protocol/queries/panelList';
 import { MAX_CACHES } from '../../server/lsp/watchCaches/watchCaches';
 import {
   MAX_FILE_LENGTH,
@@ -150,6 +151,7 @@ const OF_VS_CODE: readonly Row[] = [
   ['changes in the view **etcd history**', count(MAX_SHOWN_CHANGES)],
   ['rows in the view **Client lists**', count(MAX_CLIENT_LISTS)],
   ['watch caches at a time', count(MAX_CACHES)],
+  ['rows kept for **Back**', `${count(MAX_KEPT_ROWS)}; it reads other lists again`],
   ['runs in **History**', count(maxRuns)],
   [
     'requests kept of a run',

@@ -71,3 +71,6 @@ export function listOfEntry(entry: HistoryEntry): PanelList {
 /** The part of a view that may be stored. Undefined if the rows are neither filtered nor sorted. */
 export const storedView = ({ filter, sort }: RowView): StoredView | undefined =>
   filter === '' && sort === null ? undefined : { filter, sort };
+
+/** The rows and requests that the panel keeps in memory for Back. It reads the other lists again. */
+export const MAX_KEPT_ROWS = 50_000;

@@ -32,16 +32,16 @@ it.each(['usage', 'usage -o csv', 'usage -o json', 'overview -o json --interval=
 
 describe('the panel', () => {
   it.each([
-    ['warning', 'widgets', true],
-    ['error', 'nonesuch.example.org', true],
-    ['error', 'nonesuch.example.org', false],
-  ])('has the severity %s for %s (group down: %s)', async (severity, resource, isGroupDown) => {
+    ['widgets', true],
+    ['nonesuch.example.org', true],
+    ['nonesuch.example.org', false],
+  ])('warns of %s, and lets it run (group down: %s)', async (resource, isGroupDown) => {
     const kubeconfig = await startCluster(isGroupDown);
     const client = await server.start();
     await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
     await client.request('etcdList/resources', null);
     const { problems } = await client.request('etcdList/check', { ...query, resource });
-    expect(problems).toMatchObject([{ severity }]);
+    expect(problems).toMatchObject([{ severity: 'warning' }]);
   });
 });
 

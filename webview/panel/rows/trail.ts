@@ -4,7 +4,12 @@ import { linkTitles, type LinkName } from '#protocol/messages/links';
 import type { ListQuery, ListRow, ObjectLinks } from '#protocol/model';
 import type { PanelRequests } from '#protocol/messages/panel';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { PLAIN_VIEW, type ListToRun, type PanelList } from '#protocol/queries/panelList';
+import {
+  MAX_KEPT_ROWS,
+  PLAIN_VIEW,
+  type ListToRun,
+  type PanelList,
+} from '#protocol/queries/panelList';
 import { exactRevision } from '#protocol/wording/queryText';
 import { attempt } from '../failures';
 import type { Arrival, KeptScreen, TrailStep } from '../panelState';
@@ -15,12 +20,6 @@ import type { Store } from '../store';
 import { isOn } from '../watch/watchState';
 
 const MAX_STEPS = 50;
-
-/**
- * The rows and requests that all steps together keep in memory. Back reads the other lists again.
- * @internal
- */
-export const MAX_KEPT_ROWS = 50_000;
 
 interface TrailGrid {
   readonly keys: { readonly activeRow: Pick<ListRow, 'key'> | undefined };

@@ -14,7 +14,7 @@ describe.each([
   ['compare', ['compare', 'pods', '-A', '--limit=1', '--yes', snapshot], '', /ways returned/],
   ['metrics', ['metrics', scrape], '', /^[✕⚠] .*Pods/],
   ['usage', ['usage', snapshot], '', /largest part is pods/],
-  ['usage --metrics', ['usage', '--metrics=-'], '120 pods\n30 secrets\n', /pods/],
+  ['usage --metrics', ['usage', '--metrics=-'], '120 pods\n30 secrets\n', /^Sizes are unknown/],
   ['overview', ['overview', snapshot], '', /largest part is pods/],
 ])('a report of %s that is too tall', (_, args, input, verdict) => {
   it('ends with its verdict', async () => {
