@@ -29,6 +29,8 @@ export class EditorSession {
   readonly marks = new Map<string, Diagnostic[]>();
   readonly openTexts = new Map<string, string>();
   readonly language: Language;
+  /** The last text on the disk of each open file. */
+  private readonly savedTexts = new Map<string, string>();
   private readonly timers = new Timers();
   private readonly handlers = new Map<string, Handler>();
   private readonly logged: string[] = [];
@@ -66,6 +68,12 @@ export class EditorSession {
     return this.openTexts.get(name) ?? (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
   }
 
+  /** Whether the file is gone, and its open text is the last one that it had. */
+  isPast(name: string): boolean {
+    const isGone = !existsSync(join(this.root, name));
+    return isGone && this.savedTexts.get(name) === this.openTexts.get(name);
+  }
+
   /** Opens the file if needed, and replaces its text without saving. */
   type(name: string, text: string): void {
     if (!this.openTexts.has(name)) {
@@ -77,6 +85,7 @@ export class EditorSession {
       this.send('onDidOpenTextDocument', { textDocument });
     }
     this.openTexts.set(name, text);
+    this.rememberSavedTexts();
     const contentChanges = [{ text }];
     this.send('onDidChangeTextDocument', { textDocument: this.idOf(name), contentChanges });
   }
@@ -88,6 +97,7 @@ export class EditorSession {
 
   close(name: string): void {
     this.openTexts.delete(name);
+    this.savedTexts.delete(name);
     this.send('onDidCloseTextDocument', { textDocument: this.idOf(name) });
   }
 
@@ -133,7 +143,15 @@ export class EditorSession {
     return { uri: pathToFileURL(join(this.root, name)).href, version: ++this.version };
   }
 
+  private rememberSavedTexts(): void {
+    for (const name of this.openTexts.keys()) {
+      const path = join(this.root, name);
+      if (existsSync(path)) this.savedTexts.set(name, readFileSync(path, 'utf8'));
+    }
+  }
+
   private report(...names: string[]): void {
+    this.rememberSavedTexts();
     this.send('onDidChangeWatchedFiles', { changes: names.map((name) => this.idOf(name)) });
   }
 

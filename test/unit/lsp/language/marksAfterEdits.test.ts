@@ -40,7 +40,10 @@ async function expectMarksOfNewServer(editor: EditorSession): Promise<void> {
     atStart: editor.language.workspace.objects['firstRead']['atStart'],
     rememberStart: () => undefined,
   });
-  for (const [name, text] of editor.openTexts) fresh.type(name, text);
+  for (const [name, text] of editor.openTexts) {
+    // After a restart, an editor has no text for the tab of a removed file, unless it was edited.
+    if (!editor.isPast(name)) fresh.type(name, text);
+  }
   await fresh.settle();
   expect(Object.fromEntries(editor.marks)).toEqual(Object.fromEntries(fresh.marks));
 }
