@@ -115,6 +115,10 @@ describe.skipIf(noBrowser)('the audit page', () => {
     await expect.poll(() => scanned.isVisible()).toBe(true);
     expect(await scanned.innerText()).toContain('94,000');
     expect(await page.getByText(/^It cannot match/).isVisible()).toBe(true);
+
+    const request = page.locator('tr[aria-level="2"] .plain').last();
+    await request.hover();
+    expect((await request.boundingBox())?.width).toBeGreaterThan(40);
   });
 
   it('folds the card of a victim whose cause has a card', async () => {
