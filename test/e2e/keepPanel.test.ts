@@ -84,7 +84,9 @@ describeVSCode([newestVSCode], { name: 'keep the panel', files, settings }, (wor
       .getByText(/^Old figures: read at [\d :-]+\. The pinned run was read at [\d :-]+\.$/)
       .waitFor();
     await panel.region('Page sizes').locator('rect.outline').first().waitFor();
-    expect(await figures(panel)).toEqual(shown);
+    // Both runs name their source, since none is open.
+    const pinned = shown.pinned?.replace(/limit (?:5|10)/g, '$& · demo');
+    expect(await figures(panel)).toEqual({ ...shown, pinned });
     expect(await panel.field('labels').inputValue()).toBe('app=nginx');
     await panel.frame.getByText('Rows are not stored.').waitFor();
     await code.screenshot('restored');
