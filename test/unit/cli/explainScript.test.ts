@@ -346,6 +346,7 @@ describe('explain SCRIPT', () => {
     ['while read -r id; do kubectl get pods -n dock | grep "$id"; done', true],
     ['for id in $(cat ids); do kubectl get pods -n dock -l "id=$id"; done', false],
     ['for id in $(cat ids); do kubectl get pods -n dock --context "$id"; done', false],
+    ['for id in $(cat ids); do kubectl get pods -n dock --as "$id"; done', false],
     ['for try in 1 2 3; do kubectl get pods -n dock; sleep 5; done', false],
     ['until kubectl get pods -n dock | grep Running; do :; done', false],
   ])('knows whether to advise one read before %j', async (line, isAdvised) => {

@@ -157,7 +157,9 @@ class RequestReader {
 
     const { diagnostics } = document.analyze();
     const hasVariable = text.includes(STAND_IN) || text.includes('$');
-    const isSameInLoop = place.isForEach === true && place.elsewhere === undefined && !hasVariable;
+    const namesUser = /\s--(?:as|user|token)\b/.test(place.written);
+    const mayDiffer = hasVariable || namesUser || place.elsewhere !== undefined;
+    const isSameInLoop = place.isForEach === true && !mayDiffer;
     const origin = { text, isOwn: false, isSameInLoop };
     const explainer = explainQuery(query, diagnostics, origin, this.context);
     if (explainer === undefined) return false;

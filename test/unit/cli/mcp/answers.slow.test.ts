@@ -87,7 +87,7 @@ it('audit gives the times of an episode only if it has several', () => {
   expect(answer).toHaveProperty('episodes', [{ rank: 1 }, repeated]);
 });
 
-it('audit names the lists that lead a column or have a remark, whoever sends them', () => {
+it('audit names the lists that lead a column or have a remark, from any client', () => {
   const callers = [
     { name: 'getter', rows: [{ verb: 'get', etcdKeys: 50 }] },
     { name: 'small', rows: [{ verb: 'list', scanned: 5 }] },

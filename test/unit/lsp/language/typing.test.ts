@@ -144,7 +144,7 @@ describe.each([
         const start = above.lastIndexOf('\n') + 1;
         const whole = above.slice(start) + line;
 
-        // A space makes the editor ask anew, so the keys before the last one do not matter.
+        // A space makes the editor ask again, so the keys before the last one do not matter.
         const { outcome, result } = await typeLine(
           { triggers: TRIGGERS, list, match },
           above.slice(0, start),
