@@ -15,13 +15,13 @@ import type { Workbench } from './support/workbench';
 
 const mayRead = ['pods', 'events'];
 const apps = { api: 20, cart: 15, reports: 10, web: 15 };
+// The panel's menu shows five contexts.
 const TEAMS: readonly Team[] = [
-  { name: 'atlas', apps, mayRead: ['pods', 'configmaps'] },
   { name: 'empty', apps: {}, mayRead },
   { name: 'noisy', apps: {}, moreEvents: 1198, mayRead },
   { name: 'pods-only', apps, mayRead: ['pods'] },
   { name: 'shop', apps, mayRead },
-  { name: 'three', apps: { api: 2, web: 1 }, mayRead },
+  { name: 'three', apps: { api: 2, web: 1 }, mayRead: [...mayRead, 'configmaps'] },
 ];
 const LINK = /^See the pages double: (\S+), limit (\d+)$/;
 
@@ -162,7 +162,7 @@ kubectl get events --sort-by=.lastTimestamp
       expect(workbench().panelErrors).toEqual([]);
     });
 
-    const CONFIG_MAPS = '/api/v1/namespaces/atlas/configmaps';
+    const CONFIG_MAPS = '/api/v1/namespaces/three/configmaps';
     const tile = (i: number, light: string) => ({
       metadata: { name: `tile-${i}` },
       data: { light, table: 'x'.repeat(700_000 + i) },
@@ -174,7 +174,7 @@ kubectl get events --sort-by=.lastTimestamp
         await cluster.api.send('POST', CONFIG_MAPS, {}, tile(i, i % 10 === 5 ? 'amber' : 'green'));
       }
 
-      const panel = await startOn('atlas');
+      const panel = await startOn('three');
       await panel.ask({ resource: 'configmaps', contains: 'amber', limit: '2' });
       await panel.untilEnded(async () => {
         await panel.button('Run').click();
@@ -195,28 +195,31 @@ kubectl get events --sort-by=.lastTimestamp
       await panel.row('tile-40').waitFor();
       await panel.frame.getByRole('switch', { name: 'Watch' }).click();
 
-      await panel.run({ resource: 'pods', contains: 'cart', limit: '' });
-      await panel.totals.getByText(/it sent 60 whole objects, and we kept 15\./).waitFor();
+      await panel.run({ resource: 'pods', contains: 'web', limit: '' });
+      await panel.totals.getByText(/it sent 3 whole objects, and we kept 1\./).waitFor();
       await screens(code, '11 search');
       await panel.ask({ contains: '' });
     });
 
     it("opens a resource's report from its row in the side bar", async () => {
       const code = workbench();
-      const title = 'What fills configmaps in atlas: atlas';
+      const title = 'What fills configmaps in three: three';
       await code.palette('LIST Explorer: Focus on Connections View');
-      await expand(code, /^atlas/);
+      await expand(code, /^three/);
       const tab = code.page.getByRole('tab', { name: title });
       await rowMenu(code, /^configmaps/, 'Show what fills etcd', tab);
       const page = await code.panelFrame(title);
-      await page.getByText(/has 32 objects in atlas, with 22.4 MB of JSON/).waitFor();
-      await page.getByText(/The largest is ConfigMap atlas\/tile-41/).waitFor();
+      await page.getByText(/has 32 objects in three, with 22.4 MB of JSON/).waitFor();
+      await page.getByText(/The largest is ConfigMap three\/tile-41/).waitFor();
       await pictures(code, '12 resource');
 
       await cluster.api.send('POST', CONFIG_MAPS, {}, tile(99, 'green'));
       await page.getByRole('button', { name: 'Refresh' }).click();
-      await page.getByRole('row', { name: /^configmaps atlas\/tile-99/ }).press('Enter');
+      await page.getByRole('row', { name: /^configmaps three\/tile-99/ }).press('Enter');
       await code.page.getByRole('tab', { name: /tile-99/ }).waitFor();
+
+      await code.palette('View: Close All Editors');
+      await ListPanel.open(code);
     });
 
     it('says what kubectl can do about a costly list of Events', async () => {

@@ -377,7 +377,7 @@ const EDITOR: Budget[] = [
     after: [connect],
     steps: [openAuditLog('audit.jsonl')],
     most: { requests: [3, 12, 12], refused: [2, 1, 0], metrics: 1 },
-    shows: /(?=.*poller).*would list them/,
+    shows: /(?=.*poller).*do not list Secrets/,
   },
   {
     action: 'open an audit log with 429s',
@@ -513,7 +513,7 @@ const COMMANDS: Budget[] = [
   {
     ...inTerminal('audit audit.jsonl'),
     most: { requests: [3, 12, 12], refused: [2, 1, 0], metrics: 1 },
-    shows: /(?=.*poller).*would list them/,
+    shows: /(?=.*poller).*do not list Secrets/,
     isMain: true,
   },
 ];
