@@ -52,7 +52,7 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd with authentication', () => {
       await code.quickInput.getByText(/Password of etcd user "reader"/).waitFor();
       expect(await code.quickBox.getAttribute('type')).toBe('password');
       await code.answer('wrong');
-      await code.quickInput.getByText(/That password was refused/).waitFor();
+      await code.quickInput.getByText(/That user or password was refused/).waitFor();
       await code.answer(password);
       await panel.connectedTo('guarded');
       await panel.run({ limit: '5' });
