@@ -223,7 +223,13 @@ const cases: Case[] = [
   {
     ...command('get pods -A -l app=wbe', { isTerminal: true }),
     shows: /Did you mean/i,
-    gaps: [VERSION, ETCD_PAGES, { request: /limit=8/, says: /labels could not be read/ }],
+    gaps: [
+      // Without the probe, or the version that it needs, the plan rests on the rules and says so.
+      { request: /probe/, says: /by default|not worked out/ },
+      { ...VERSION, says: /version could not be read|by default|not worked out/ },
+      ETCD_PAGES,
+      { request: /limit=8/, says: /labels could not be read/ },
+    ],
   },
   {
     command: 'get',

@@ -105,7 +105,13 @@ async function limited(roles = ROLES, changes: Handlers = {}, credentials?: Serv
     const [reader, root, { signal }] = [open(), '/registry', new AbortController()];
     const features = createFeatureChecker(systemClock);
     const source = etcdSource({ reader, root, encryption: undefined, features });
-    const current = { source, automatic: source, closed: signal, requireEtcd: () => source.etcd };
+    const current = {
+      source,
+      automatic: source,
+      closed: signal,
+      requireEtcd: () => source.etcd,
+      serverDescription: {},
+    };
     const holder = { current, required: () => current } as never;
     const routes = new Map<string, (params: unknown, call: object) => unknown>();
     const router = { handle: routes.set.bind(routes) } as never;

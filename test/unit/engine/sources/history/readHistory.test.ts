@@ -86,7 +86,8 @@ describe('history', () => {
       expect(await history('cm -l app=web', source)).toMatchObject({ changes, unreadable: 1 });
       for (const target of ['cm', '/registry/ -n shop']) {
         const { stderr } = await run(`${target} --deleted`, source);
-        const [, command = ''] = /of shop\/a: etcd-list (.*)/.exec(stderr) ?? [];
+        const [, command = ''] =
+          /of shop\/a before its deletion: etcd-list (.*)/.exec(stderr) ?? [];
         const { stdout } = await runCommand(command.replaceAll("'", '').split(' '));
         expect(stdout.match(/\w+: words/g), stderr).toEqual(['last: words']);
       }

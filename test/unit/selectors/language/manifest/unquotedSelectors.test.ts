@@ -45,7 +45,7 @@ describe('an unquoted selector that the shell splits', () => {
   it('has no completions and no code actions', () => {
     const text = 'run: kubectl get pods -l app in (a,b)\n';
     const file = new ManifestFile(text);
-    expect(file.completionContextAt(text.indexOf('pp'))).toBeUndefined();
+    expect(file.completionContextAt(text.indexOf('pp'))).toMatchObject({ choices: [] });
     expect(file.codeActionsAt(text.indexOf('pp'))).toEqual([]);
   });
 
