@@ -264,7 +264,7 @@ const cases: Case[] = [
     ...command('usage --top=0', { hidesMetrics: true }),
     title: 'usage without the right to read metrics',
     shows: /servicemonitors/,
-    rows: rowsLike(/^(?:pods|services|namespaces)\b/gm),
+    rows: rowsLike(/^(?:pods|services|namespaces)(?= {2})/gm),
     gaps: [
       ...FAILED_GROUPS,
       AGGREGATED_DEFINITION,
