@@ -43,7 +43,8 @@ function drawLines(round: number) {
 const ACCEPTED = [
   { typed: 'kubectl get cm', first: 'configmaps', wanted: 'kubectl get configmaps' },
   { typed: 'kubectl get ns', first: 'namespaces', wanted: 'kubectl get namespaces' },
-  { typed: 'kubectl get po -l app=ca', first: 'cart', wanted: 'kubectl get po -l app=cart' },
+  // No prefix: a line drawn above may have left one in the workspace, and an exact match comes first.
+  { typed: 'kubectl get po -l app=crt', first: 'cart', wanted: 'kubectl get po -l app=cart' },
 ].map((each) => ({ ...each, name: `${each.first}.etcdlist` }));
 
 const [OFFLINE, CONNECTED] = [drawLines(0), drawLines(1)];

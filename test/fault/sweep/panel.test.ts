@@ -64,17 +64,29 @@ async function play(
   return { faults: [...new Set(faults)], tools: [...tools].join(' ') };
 }
 
+const run = step('run', LONG);
+/** Few random sequences get as far as its last step. */
+const stopMeasuring = [
+  run,
+  step('explain', LONG),
+  step('measure', 0),
+  step('stop measuring', LONG),
+];
+
 it('keeps every action of the panel with its cluster', { timeout: 900_000 }, async () => {
   const clusters = await startClusters();
   const taken = new Set<string>();
   const property = fc.asyncProperty(fc.constantFrom(...NAMES), sequences, async (first, steps) => {
     expect((await play(clusters, first, steps, taken)).faults).toEqual([]);
   });
-  await fc.assert(property, { numRuns: isWhole ? 100 : 6, plugins: [fc.unbiased()] });
+  await fc.assert(property, {
+    numRuns: isWhole ? 101 : 7,
+    examples: [['etcd', stopMeasuring]],
+    plugins: [fc.unbiased()],
+  });
   if (isWhole) expect(taken).toEqual(new Set(Object.keys(ACTIONS)));
 });
 
-const run = step('run', LONG);
 const reload = step('reload the window', LONG);
 const reopen = (name: ClusterName): Step[] => [run, reload, step(`open ${name}`, LONG)];
 

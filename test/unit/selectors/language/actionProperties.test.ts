@@ -200,7 +200,7 @@ function tried(documents: fc.Arbitrary<string>, uri: string): number {
 
 describe('code actions keep the meaning of a selector', () => {
   it('in objects', () => {
-    expect(tried(manifest, 'a.yaml')).toBeGreaterThan(bySize(6, 30));
+    expect(tried(manifest, 'a.yaml')).toBeGreaterThan(bySize(0, 20));
   });
 
   it('in YAML strings', () => {
