@@ -268,7 +268,10 @@ describe.each(Object.entries(CLUSTERS))('Kubernetes %s', (title, cluster) => {
         counted = counted.with(EVENTS, { keys: 0, scanned: 0 });
       }
 
-      if (frontEnd === 'hover') {  expectEtcdNamed(answer, counted);; return; }
+      if (frontEnd === 'hover') {
+        expectEtcdNamed(answer, counted);
+        return;
+      }
 
       if (source === 'context') {
         const kind = frontEnd in RUNS ? 'run' : 'sample';

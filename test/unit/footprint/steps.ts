@@ -63,12 +63,14 @@ export const tool = (name: keyof typeof TOOLS, input: object = {}): Step => ({
   },
 });
 
-export const ask = <M extends LspRequest>(
-  method: M,
-  params: Params<M> | ((user: User) => Params<M>),
-): Step => ({
+type OfUser<T> = T | ((user: User) => T);
+
+const valueFor = <T>(user: User, given: OfUser<T>): T =>
+  typeof given === 'function' ? (given as (user: User) => T)(user) : given;
+
+export const ask = <M extends LspRequest>(method: M, params: OfUser<Params<M>>): Step => ({
   covers: [method],
-  run: (user) => user.client.request(method, typeof params === 'function' ? params(user) : params),
+  run: (user) => user.client.request(method, valueFor<Params<M>>(user, params)),
 });
 
 /** The steps follow each other without a pause. */
