@@ -116,7 +116,7 @@ const JOBS: Readonly<Record<string, Job>> = {
   '`usage`': inTerminal('usage -ojson', (output) => {
     return `${(JSON.parse(output) as { total: { objects: number } }).total.objects} objects`;
   }),
-  '`recover -n`': inTerminal(`recover -n ${DELETED_NAMESPACE}`, (output) => {
+  '`recover -n --yes`': inTerminal(`recover -n ${DELETED_NAMESPACE} --yes`, (output) => {
     return String(output.match(/^kind: .*/gm)?.toSorted());
   }),
 };

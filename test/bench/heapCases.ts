@@ -51,7 +51,7 @@ const jobsFor = (path: string): Record<string, Job> => ({
   '`get --keys-only`': inTerminal(keysOnly(path), (output) => output),
   'the same with etcdctl': inEtcdctl(keysOnly(path)),
   '`usage`': inTerminal('usage -ojson', (output) => output),
-  '`recover -n`': inTerminal('recover -n shop', (output) => output),
+  '`recover -n --yes`': inTerminal('recover -n shop --yes', (output) => output),
 });
 
 /** Raft's log keeps the large writes in memory. A restart loads only those after its last snapshot. */
