@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import { systemClock } from '#common/time/clock';
-import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { findDamage } from '#engine/sources/snapshot/findDamage';
 import {
   checkContent,
   damagedCopies,
@@ -303,10 +302,13 @@ describe('the hash of a large file', () => {
   });
 
   it('ends with the reason of an abort', async () => {
-    writeFileSync(file, withHash(large));
+    const bytes = withHash(large);
+    writeFileSync(file, bytes);
+    const fd = openSync(file, 'r');
+    onTestFinished(() => closeSync(fd));
     const stop = new AbortController();
-    const onProgress = () => stop.abort(new Error('stopped'));
-    const how = { clock: systemClock, signal: stop.signal, byteBudget: 1, onProgress };
-    await expect(openSnapshot(file, { ...how, skipsDamage: true })).rejects.toThrow('stopped');
+    const checking = findDamage(fd, { size: bytes.length, needed: 0 }, { signal: stop.signal });
+    stop.abort(new Error('stopped'));
+    await expect(checking).rejects.toThrow('stopped');
   });
 });
