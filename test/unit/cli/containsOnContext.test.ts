@@ -83,13 +83,19 @@ describe('a list', () => {
     expect(limits()[0]).toBe(0);
   });
 
-  it('stops doubling once a reply exceeds the byte budget', async () => {
+  it('keeps to a chunk size that was typed', async () => {
+    const { get, limits } = await cluster();
+    expect((await get('configmaps --contains=amber --chunk-size=15')).names).toHaveLength(6);
+    expect(limits()).toEqual([15, 15, 15]);
+  });
+
+  it('shrinks its page in one step if a reply exceeds the byte budget, and stays below half of it', async () => {
     const large = LIGHTS.map((each) => ({ ...each, binaryData: { pad: 'A'.repeat(100_000) } }));
     const { get, limits } = await cluster(large);
-    const search = 'configmaps --contains=amber -o name --byte-budget=1MiB';
-    expect((await get(`${search} --chunk-size=4`)).names).toEqual(AMBER.map(nameOf));
-    expect(limits()).toEqual([4, 8, 16, 8, 8, 8, 8]);
-    expect((await get(`${search} --chunk-size=20`)).code).toBe(1);
+    const search = 'configmaps --contains=amber -o name';
+    expect((await get(`${search} --byte-budget=1MiB`)).names).toEqual(AMBER.map(nameOf));
+    expect(limits()).toEqual([20, 4, 8, 10, 10, 10]);
+    expect((await get(`${search} --byte-budget=64KiB`)).code).toBe(1);
   });
 
   it('keeps all matches if the server ignores the limit', async () => {

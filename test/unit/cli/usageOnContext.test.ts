@@ -8,7 +8,6 @@ import { listForTarget } from '#engine/lists/prepare';
 import { findResource } from '#engine/kube/resources/resources';
 import { plainRequest } from '#engine/lists/request';
 import { builtInTarget } from '#engine/lists/targets/target';
-import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import { servedUsage } from '#engine/sources/usage/servedUsage';
 import { startFakeCluster, type KubeJson, type Override } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
@@ -132,15 +131,11 @@ describe('a large resource', () => {
       const start = Number(predicate.continueToken);
       const end = Math.min(small + large, start + Number(predicate.limit));
       limits.push(Number(predicate.limit));
-      if (end - Math.max(start, small) > 100) {
-        return Promise.reject(new ClusterError('too large', { kind: 'overBudget' }));
-      }
-
       const items = Array.from({ length: end - start }, (_, i) => ({
         key: Buffer.from(`/registry/configmaps/a/c${start + i}`),
         object: { object: undefined, value: MEGABYTE.subarray(0, start + i < small ? 10 : 1e6) },
         modRevision: 1n,
-        size: 0,
+        size: start + i < small ? 10 : 1e6,
       }));
       const remainingItemCount = BigInt(small + large - end);
       const continueToken = remainingItemCount > 0n ? String(end) : '';
@@ -154,10 +149,10 @@ describe('a large resource', () => {
     return { objects: total.keys, limits };
   }
 
-  it('is read in pages of about 8 MB, without a question up to 256 MB', async () => {
+  it('is read in pages of about 4 MB, without a question up to 256 MB', async () => {
     const confirm = vi.fn();
     const { objects, limits } = await measure(0, 250, confirm);
-    expect([objects, limits.slice(0, 3)]).toEqual([250, [20, 8, 8]]);
+    expect([objects, limits.slice(0, 3)]).toEqual([250, [20, 4, 4]]);
     expect(confirm).not.toHaveBeenCalled();
   });
 
@@ -179,7 +174,7 @@ describe('a large resource', () => {
 
   it('gets a smaller page if large objects follow small ones', async () => {
     const { objects, limits } = await measure(20, 150);
-    expect([objects, limits.slice(0, 4)]).toEqual([170, [20, 500, 20, 8]]);
+    expect([objects, limits.slice(0, 4)]).toEqual([170, [20, 40, 4, 4]]);
   });
 });
 

@@ -4,7 +4,7 @@ import { cellText } from '#common/text/escape';
 import { bytesText, counted } from '#common/text/numbers';
 import { firstOf } from '#common/text/sentences';
 import type { ReadCost } from './clusterReader';
-import { ALL, type Unread } from './storedObjects';
+import { ALL, MAX_AUTOMATIC_BYTES, type Unread } from './storedObjects';
 
 export const WHY_UNREAD = {
   forbidden: 'you may not list them',
@@ -12,6 +12,7 @@ export const WHY_UNREAD = {
   unreadable: 'they are encrypted or damaged',
   failed: 'the server failed to list them',
   tooMany: 'there are too many',
+  tooLarge: `they take over ${MAX_AUTOMATIC_BYTES / 1e6} MB, too much to read unasked`,
 } as const;
 
 export function unreadLines(unread: readonly Omit<Unread, 'target'>[]): string[] {

@@ -4,12 +4,15 @@ import type { ObjectSummary, Target } from '#selectors/language/manifest/summari
 /** Stands for all namespaces, and for the namespace of an object that has none. */
 export const ALL = '';
 
+/** A check that the user did not start gives up on a kind after this much. */
+export const MAX_AUTOMATIC_BYTES = 16_000_000;
+
 export interface Unread {
   readonly resource: string;
   /** What its objects are selected as. Undefined if they only select. */
   readonly target: Target | undefined;
   readonly namespace: string;
-  readonly reason: 'forbidden' | 'skipped' | 'unreadable' | 'failed' | 'tooMany';
+  readonly reason: 'forbidden' | 'skipped' | 'unreadable' | 'failed' | 'tooMany' | 'tooLarge';
 }
 
 export class StoredObjects {
