@@ -712,7 +712,7 @@ it('the panel keeps the key that fetches the next page', () => {
   const status = { state: 'connected', connectionNumber: 1 };
   const store = new Store({ ...state, status, run } as PanelState);
   const nextPage = vi.fn();
-  connectNextPage({ store, nextPage }, new AbortController().signal);
+  connectNextPage({ store, lists: { nextPage } }, new AbortController().signal);
   page.dispatchEvent(Object.assign(new Event('keydown'), contract.nextPageKey));
   expect(nextPage).toHaveBeenCalledOnce();
 });

@@ -48,9 +48,12 @@ async function inPanel(
   const controller = new Controller(store, { call } as unknown as PanelClient, () => undefined);
   client.rpc.onNotification('etcdList/listEvents', (events: ListEvent[]) => {
     store.dispatch({ type: 'events', events });
-    controller.taken(events);
+    controller.lists.taken(events);
   });
-  await controller.runGiven({ query: controller.store.state.query, extent: follow ? 'all' : 1 });
+  await controller.lists.runGiven({
+    query: controller.store.state.query,
+    extent: follow ? 'all' : 1,
+  });
   controller.dispose();
   if (store.state.run === null) throw new Error('The panel did not run the list.');
   return store.state.run;

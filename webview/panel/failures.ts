@@ -4,6 +4,8 @@ import { nameOf } from './state';
 import type { Store } from './store';
 import { otherConnectionText } from './texts';
 import { failureIn, type Failure } from '#protocol/messages/errors';
+import type { PanelRequest, PanelRequests } from '#protocol/messages/panel';
+import type { PanelClient } from '#protocol/messages/panelRpc';
 
 /** Runs an action. If it fails, shows the failure and returns undefined. A cancellation is not shown. */
 export async function attempt<T>(store: Store, action: () => Promise<T>): Promise<T | undefined> {
@@ -14,6 +16,16 @@ export async function attempt<T>(store: Store, action: () => Promise<T>): Promis
     if (failure.code !== 'cancelled') store.dispatch({ type: 'trouble', failure });
     return undefined;
   }
+}
+
+/** Asks the host for something that has no result here, and shows its failure. */
+export function send<M extends PanelRequest>(
+  store: Store,
+  rpc: PanelClient,
+  method: M,
+  params: PanelRequests[M]['params'],
+): void {
+  void attempt(store, () => rpc.call(method, params));
 }
 
 /** Shows an error and returns true if the rows came from another connection. */

@@ -16,7 +16,7 @@ export function listeners(
     status: (status) => store.dispatch({ type: 'status', status }),
     listEvents: (events) => {
       store.dispatch({ type: 'events', events });
-      controller().taken(events);
+      controller().lists.taken(events);
     },
     resourcesSoFar: (soFar) => controller().names.showSoFar(soFar),
     watchCaches: (watchCaches) => store.dispatch({ type: 'watchCaches', watchCaches }),
@@ -30,11 +30,11 @@ export function listeners(
       } else if (isLink) controller().trail.goTo(query);
       else {
         store.dispatch({ type: 'tab', tab: 'rows' });
-        void controller().runGiven(repeats ?? { query, extent: follow ? 'all' : 1 });
+        void controller().lists.runGiven(repeats ?? { query, extent: follow ? 'all' : 1 });
         controller().explainer.setClient(client);
       }
     },
-    showPast: (entry) => controller().showPast(entry),
+    showPast: (entry) => controller().lists.showPast(entry),
     explainQuery: (given) => controller().explainGiven(given),
     explainText: ({ text }) => void explainText(controller(), rpc(), text),
     explainAnew: () => {

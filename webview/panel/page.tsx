@@ -114,7 +114,7 @@ export function startWebview(api: VsCodeApi, root: HTMLElement): void {
   document.addEventListener(
     'keydown',
     ({ key, defaultPrevented, isComposing }) => {
-      if (key === 'Escape' && !defaultPrevented && !isComposing) controller.stop();
+      if (key === 'Escape' && !defaultPrevented && !isComposing) controller.lists.stop();
     },
     { signal },
   );

@@ -84,7 +84,7 @@ it('rejects pending calls and removes its listener when the page closes', async 
 
 it('cancels debounced requests when the page closes', () => {
   const controller = new Controller(new Store(initialState()), rpc, ignore);
-  controller.edit({ labelSelector: 'app=nginx' });
+  controller.form.edit({ labelSelector: 'app=nginx' });
   controller.inspector.paste('eyJ2');
   // The query's check, the search for typos, and the token's check.
   expect(vi.getTimerCount()).toBe(3);

@@ -31,7 +31,7 @@ it.each<[string, Partial<PanelState>, number, boolean]>([
   vi.stubGlobal('document', page);
   const state: PanelState = { ...initialState(), status, run, query: emptyQuery, ...over };
   const nextPage = vi.fn();
-  connectNextPage({ store: new Store(state), nextPage }, new AbortController().signal);
+  connectNextPage({ store: new Store(state), lists: { nextPage } }, new AbortController().signal);
   const event = new Event('keydown', { cancelable: true });
   page.dispatchEvent(Object.assign(event, { key: 'PageDown', altKey: true }));
   expect(nextPage).toHaveBeenCalledTimes(pages);

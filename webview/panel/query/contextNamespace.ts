@@ -19,7 +19,7 @@ export function followContextNamespace(controller: Controller, rpc: PanelClient)
       (names) => {
         const now = store.state;
         const isUnchanged = now.query === query && now.connectionNumber === connectionNumber;
-        if (names.length === 0 && isUnchanged) controller.edit({ namespace });
+        if (names.length === 0 && isUnchanged) controller.form.edit({ namespace });
       },
       () => undefined,
     );

@@ -28,8 +28,8 @@ interface Action {
 const list = (query: Partial<ListQuery>): Action => ({
   weight: 2,
   act: ({ controller }) => {
-    controller.edit({ ...emptyQuery, namespace: 'shop', ...query });
-    controller.runHere();
+    controller.form.edit({ ...emptyQuery, namespace: 'shop', ...query });
+    controller.lists.runHere();
   },
 });
 
@@ -62,26 +62,26 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   'run without a limit': list({ limit: '' }),
   'run in all namespaces': { ...list({ limit: '4', namespace: '' }), weight: 1 },
   'run on Deployments': { ...list({ resource: 'deployments' }), weight: 1 },
-  'run again': { act: ({ controller }) => controller.startAgain() },
+  'run again': { act: ({ controller }) => controller.lists.startAgain() },
   stop: {
     weight: 16,
     isOffered: ({ run, counting }) => isRunning(run) || counting,
-    act: ({ controller }) => controller.stop(),
+    act: ({ controller }) => controller.lists.stop(),
   },
   'go on after Stop': {
     weight: 16,
     isOffered: (state) => state.run?.phase === 'stopped' && hasMore(state),
-    act: ({ controller }) => controller.nextPage(),
+    act: ({ controller }) => controller.lists.nextPage(),
   },
   'next page': {
     weight: 5,
     isOffered: hasMore,
-    act: ({ controller }) => controller.nextPage(),
+    act: ({ controller }) => controller.lists.nextPage(),
   },
   'fetch all': {
     weight: 5,
     isOffered: hasMore,
-    act: ({ controller }) => void controller.fetchAllPages(),
+    act: ({ controller }) => void controller.lists.fetchAllPages(),
   },
   watch: {
     weight: 5,
@@ -93,7 +93,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     isOffered: hasRow,
     act: ({ controller, state: { run } }) => {
       const link = run?.query.resource === 'pods' ? 'events' : 'pods';
-      void controller.followLink(link, run!.rowChunks.flat()[0]!);
+      void controller.rows.followLink(link, run!.rowChunks.flat()[0]!);
     },
   },
   back: {
@@ -128,7 +128,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   'copy a query': { isOffered: isOpen, act: ({ file }) => file.copy() },
   'show the first run of the history': {
     isOffered: ({ history }) => history.length > 0,
-    act: ({ controller, state }) => controller.showPast(state.history.at(-1)!),
+    act: ({ controller, state }) => controller.lists.showPast(state.history.at(-1)!),
   },
   ...Object.fromEntries(NAMES.map((name) => [`open ${name}`, open(name)])),
   disconnect: { act: ({ controller }) => void controller.connect('disconnect') },

@@ -115,8 +115,8 @@ export async function checkScreen(visit: Visit): Promise<void> {
 }
 
 function type({ controller }: Editor, query: Partial<ListQuery>): void {
-  controller.edit({ ...emptyQuery, namespace: 'shop', ...query });
-  controller.runHere();
+  controller.form.edit({ ...emptyQuery, namespace: 'shop', ...query });
+  controller.lists.runHere();
 }
 
 const list = (query: Partial<ListQuery>, isOld = false): Move => ({
@@ -136,7 +136,7 @@ const stopped = (isOffered: Move['isOffered'], start: (editor: Editor) => void, 
     start(editor);
     for (let i = 0; i < 100 && editor.state.run?.listId === before; i++) await pause(TICK_MS);
     await pause(ticks * TICK_MS);
-    editor.controller.stop();
+    editor.controller.lists.stop();
   },
 });
 
@@ -166,7 +166,7 @@ async function repeat(editor: Editor, { source, total, failure }: HistoryEntry):
   const { query } = editor.state.run!;
   if (editor.state.intended) await controller.connect({ source: source! });
   await settle();
-  await controller.run();
+  await controller.lists.run();
   await settle();
   expect(editor.state.run).toMatchObject({ past: false, source });
   expect(editor.state.tab, 'the open tab').toBe('rows');
@@ -198,7 +198,7 @@ const cheaper = (name: string): Move => ({
     await settle();
     const way = cheaperRun(name, editor.state) ?? chooseOffer(editor.state.run!);
     const [rows, wasDone] = [namesOf(rowsOf(editor)), editor.state.run?.phase === 'done'];
-    if (way) controller.runCheaper(way);
+    if (way) controller.lists.runCheaper(way);
     await settle();
     if (wasDone) expect(namesOf(rowsOf(editor)), 'the rows of a cheaper way').toEqual(rows);
     controller.store.dispatch({ type: 'tab', tab: 'rows' });
@@ -207,10 +207,10 @@ const cheaper = (name: string): Move => ({
 
 const arrange = (view: Partial<Screen['view']>): Move => ({
   isOffered: hasRow,
-  act: ({ controller }) => controller.arrange(view),
+  act: ({ controller }) => controller.rows.arrange(view),
 });
 
-const fetchAll = ({ controller }: Editor): void => void controller.fetchAllPages();
+const fetchAll = ({ controller }: Editor): void => void controller.lists.fetchAllPages();
 
 export const MOVES: Readonly<Record<string, Move>> = {
   run: { ...list({ limit: '2' }), weight: 3 },
@@ -227,8 +227,8 @@ export const MOVES: Readonly<Record<string, Move>> = {
   'return to the latest revision': {
     isOffered: ({ state }) => state.query.resourceVersion !== '',
     act: async ({ controller }) => {
-      controller.edit({ resourceVersion: '' });
-      controller.runHere();
+      controller.form.edit({ resourceVersion: '' });
+      controller.lists.runHere();
       await settle();
       const { run } = controller.store.state;
       expect(run).toMatchObject({ phase: 'done', query: { resourceVersion: '' } });
@@ -238,7 +238,7 @@ export const MOVES: Readonly<Record<string, Move>> = {
     isOffered: (editor) => hasRun(editor) && editor.state.run?.phase === 'done',
     act: async (editor) => {
       const { rows, view } = screenOf(editor);
-      editor.controller.startAgain();
+      editor.controller.lists.startAgain();
       await settle();
       expect(screenOf(editor)).toMatchObject({ rows, view });
     },
@@ -249,7 +249,7 @@ export const MOVES: Readonly<Record<string, Move>> = {
     act: async (editor) => {
       const { rowCount, query, phase } = editor.state.run!;
       const pages = Math.floor(rowCount / (Number(query.limit) || Infinity));
-      editor.controller.nextPage();
+      editor.controller.lists.nextPage();
       await settle();
 
       // Stop may come between the last row of a page and its end.
@@ -268,7 +268,7 @@ export const MOVES: Readonly<Record<string, Move>> = {
     },
   },
   'stop a first page': stopped(undefined, (editor) => type(editor, { limit: '2' }), 1),
-  'stop a next page': stopped(hasMore, ({ controller }) => controller.nextPage(), 1),
+  'stop a next page': stopped(hasMore, ({ controller }) => controller.lists.nextPage(), 1),
   'stop fetching all': { ...stopped(hasMore, fetchAll, 4), weight: 3 },
   filter: arrange({ filter: 'web' }),
   sort: arrange({ sort: { column: 'name', descending: true } }),
@@ -280,7 +280,7 @@ export const MOVES: Readonly<Record<string, Move>> = {
     const { query, total } = editor.state.run!;
     const isOld = query.resourceVersion === total?.resourceVersion;
     const name = query.resource === 'pods' ? 'events' : 'pods';
-    await editor.controller.followLink(name, rowsOf(editor)[0]!);
+    await editor.controller.rows.followLink(name, rowsOf(editor)[0]!);
     await settle();
     if (isOld) expect(editor.state.run?.total?.resourceVersion).toBe(query.resourceVersion);
   }),
@@ -323,7 +323,7 @@ export const MOVES: Readonly<Record<string, Move>> = {
   'compare ways to read': {
     isOffered: (editor) => isOnEtcd(editor) && hasRow(editor) && isComplete(editor),
     act: async (editor) => {
-      editor.controller.compare();
+      editor.controller.lists.compare();
       await settle();
       const { query, toTheEnd } = editor.compared.at(-1)!;
       const compared = toTheEnd ? Infinity : Number(query.limit) || Infinity;

@@ -93,7 +93,7 @@ describe('the Explain tab', () => {
     const { store, controller, asked } = await started();
     open(store);
     await waitFor(() => store.state.explain.answer !== null);
-    controller.edit({ labelSelector: 'a=b' });
+    controller.form.edit({ labelSelector: 'a=b' });
     await waitFor(() => asked().length === 2);
     controller.explainer.give({ keys: '50000' });
     await waitFor(() => store.state.explain.answer?.estimate !== undefined);
@@ -115,7 +115,7 @@ describe('the Explain tab', () => {
     expect(store.state).toMatchObject({ tab: 'explain', query, run: null });
     expect(asked()).toMatchObject([{ query, inFile, given: { keys: '700', objectSize: '' } }]);
     expect(host.calls.map(({ method }) => method)).not.toContain('list');
-    controller.edit({ limit: '5' });
+    controller.form.edit({ limit: '5' });
     await waitFor(() => asked().length === 2);
     expect(asked()[1]).not.toHaveProperty('inFile');
   });
@@ -127,7 +127,7 @@ describe('the Explain tab', () => {
     await waitFor(() => store.state.explain.answer !== null);
     expect(asked()).toMatchObject([{ inLog }]);
     expect(store.state.explain.inLog).toEqual(inLog);
-    controller.edit({ limit: '5' });
+    controller.form.edit({ limit: '5' });
     await waitFor(() => store.state.explain.query?.limit === '5');
     expect(asked()[1]).not.toHaveProperty('inLog');
     expect(store.state.explain.inLog).toBeUndefined();
@@ -149,7 +149,7 @@ describe('the Explain tab', () => {
   it('fills the estimate from the run, until the query changes or the user types', async () => {
     const { store, controller, asked } = await started();
     const run = async (labelSelector: string): Promise<void> => {
-      controller.edit({ labelSelector });
+      controller.form.edit({ labelSelector });
       const { query } = store.state;
       const start = { listId: labelSelector, query, follow: false, continueToken: '' };
       store.dispatch({ type: 'run', at: 0, cause: 'fresh', ...start });
@@ -164,7 +164,7 @@ describe('the Explain tab', () => {
       measure: false,
       given: { keys: '50000', matchRate: '1%', objectSize: '1950B' },
     });
-    controller.edit({ labelSelector: 'app=other' });
+    controller.form.edit({ labelSelector: 'app=other' });
     await waitFor(() => asked().at(-1)?.query.labelSelector === 'app=other');
     expect(asked().at(-1)?.given.keys).toBe('');
     controller.explainer.give({ keys: '7' });
@@ -174,7 +174,7 @@ describe('the Explain tab', () => {
 
   it('takes the summary from a run after a measurement, and keeps the estimate', async () => {
     const { store, controller, host, asked } = await started();
-    controller.edit({ labelSelector: 'app=nginx' });
+    controller.form.edit({ labelSelector: 'app=nginx' });
     open(store);
     controller.explainer.measure();
     await waitFor(() => store.state.explain.answer?.estimate !== undefined);
@@ -192,7 +192,7 @@ describe('the Explain tab', () => {
 
   it("sends the time of a run's first page, until a second one is read", async () => {
     const { store, controller, asked } = await started();
-    controller.edit({ labelSelector: 'app=nginx' });
+    controller.form.edit({ labelSelector: 'app=nginx' });
     open(store);
     for (const [listId, cause] of [
       ['a', 'fresh'],
@@ -259,7 +259,7 @@ describe('the Explain tab', () => {
     controller.explainer.measure();
     await waitFor(() => store.state.explain.answer?.estimate !== undefined);
     vi.useFakeTimers();
-    controller.edit({ resource: store.state.query.resource });
+    controller.form.edit({ resource: store.state.query.resource });
     store.show();
     vi.advanceTimersByTime(1000);
     vi.useRealTimers();

@@ -50,7 +50,7 @@ describe('the first lists', () => {
   it('run a typed query for Pods as it is, and replace one for another resource', () => {
     const [run, goTo] = [vi.fn(), vi.fn()];
     const press = (state: PanelState) =>
-      firstListActions(state, { run, trail: { goTo } })[0]?.act();
+      firstListActions(state, { lists: { run }, trail: { goTo } })[0]?.act();
     const ready = { ...initialState(), status: etcd };
     press({ ...ready, query: { ...emptyQuery, labelSelector: 'a=b' } });
     press({ ...ready, query: { ...emptyQuery, resource: '' } });
@@ -72,7 +72,7 @@ describe('the first lists', () => {
     ['a run of the history', listed(events, { past: true }), []],
     ['a list of another connection', listed(events, { connectionNumber: 77 }), []],
   ])('offer the other list only where it helps: %s', (_, state, texts) => {
-    const actions = firstListActions(state, { run: vi.fn(), trail: { goTo: vi.fn() } });
+    const actions = firstListActions(state, { lists: { run: vi.fn() }, trail: { goTo: vi.fn() } });
     expect(actions.map(({ text }) => text)).toEqual(texts);
   });
 });
@@ -83,7 +83,7 @@ describe('the offer of all namespaces', () => {
   const list = listOfRun(freshRun('a', emptyQuery, false));
   const trail = [{ list, arrival: { query: emptyQuery }, kept: undefined }];
   const offers = (state: PanelState, goTo = vi.fn()) =>
-    allNamespacesActions(state, { run: vi.fn(), trail: { goTo } });
+    allNamespacesActions(state, { lists: { run: vi.fn() }, trail: { goTo } });
 
   it('keeps the selector and the limit', () => {
     const goTo = vi.fn();

@@ -48,7 +48,7 @@ it.each<[string, Partial<ListQuery>, string[], string]>([
   ['keeps the list of a continue token', { continueToken: 'abc' }, [], ''],
 ])('switching to a context with a namespace %s', async (_, patch, names, expected) => {
   const panel = open(data.connected('staging'), names);
-  panel.controller.edit(patch);
+  panel.controller.form.edit(patch);
   panel.switchTo(shop);
   expect(await panel.namespace()).toBe(expected);
 });
@@ -60,7 +60,7 @@ it('selects it when the panel opens, unless the user had deleted it', async () =
 
 it('keeps a query that changed before the answer', async () => {
   const panel = open(shop, []);
-  panel.controller.edit({ limit: '3' });
+  panel.controller.form.edit({ limit: '3' });
   expect(await panel.namespace()).toBe('');
 });
 
@@ -87,7 +87,7 @@ it.each([
   ['web', 'web'],
 ])('after a link to the namespace %s, another context lists %s', async (linked, expected) => {
   const panel = open(shop, ['default']);
-  panel.controller.edit({ namespace: 'shop' });
+  panel.controller.form.edit({ namespace: 'shop' });
   panel.controller.trail.goTo({ ...mine, namespace: linked, limit: '4' });
   panel.switchTo(
     Object.assign(onContext('pay'), { contextNamespace: 'pay', connectionNumber: 102 }),

@@ -46,7 +46,7 @@ export function CheaperWays({ state, controller, summary }: SummaryProps): VNode
   });
   const { client } = controller.explainer;
   const runForSameClient = (run: CheaperRun): void => {
-    controller.runCheaper(run);
+    controller.lists.runCheaper(run);
     controller.explainer.setClient(client);
   };
 

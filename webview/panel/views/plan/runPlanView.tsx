@@ -64,7 +64,7 @@ function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNo
   if (text === '') return null;
 
   const measure = (): void => {
-    void controller.runWithCounters();
+    void controller.lists.runWithCounters();
 
     // The button goes away with its run.
     focusById(`tab-${state.tab}`);

@@ -34,6 +34,6 @@ export function historyEntries(controller: Controller): MenuEntry[] {
     .map((entry) => ({
       text: listText(listOfEntry(entry)),
       detail: outcome(entry, Date.now()),
-      act: () => controller.showPast(entry),
+      act: () => controller.lists.showPast(entry),
     }));
 }

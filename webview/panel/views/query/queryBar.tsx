@@ -10,7 +10,8 @@ import {
   type Filter,
 } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/queries/check';
-import type { Controller, FocusTarget } from '../../controller';
+import type { Controller } from '../../controller';
+import type { FocusTarget } from '../../focusTarget';
 import type { FocusStops } from './focus';
 import { canPin, isPinned } from '../../run/pinnedRun';
 import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../../query/query';
@@ -65,9 +66,9 @@ export function QueryBar(view: ViewProps): VNode {
   const room = { showsFields, showsContains };
   const [isSuggesting, setSuggesting] = useState(false);
   const fix = (field: QueryField, chosen: QueryFix): void => {
-    controller.edit(fixEdit(field, chosen));
+    controller.form.edit(fixEdit(field, chosen));
     focusField(chosen.fieldSelector === undefined ? field : 'fieldSelector', controller);
-    if (chosen.runs) void controller.run();
+    if (chosen.runs) void controller.lists.run();
   };
 
   const problems = (...fields: QueryField[]): VNode => (
@@ -89,8 +90,8 @@ export function QueryBar(view: ViewProps): VNode {
       suggestions={() =>
         field === 'resource' ? [...keySuggestions(), ...resourcesOf(state)] : namespacesOf(state)
       }
-      onInput={(text) => controller.edit({ [field]: text })}
-      onEnter={() => void controller.run()}
+      onInput={(text) => controller.form.edit({ [field]: text })}
+      onEnter={() => void controller.lists.run()}
       onUse={(entered) => void controller.names.offer(`${field}s`, entered)}
       onToggle={setSuggesting}
     />
@@ -109,14 +110,14 @@ export function QueryBar(view: ViewProps): VNode {
             id="run"
             isPrimary
             disabled={whyNoRun(state) !== ''}
-            onClick={() => void controller.run()}
+            onClick={() => void controller.lists.run()}
           >
             Run
           </Button>
           <Button
             id="stop"
             hidden={!isRunning(state.run) && !state.counting}
-            onClick={() => controller.stop()}
+            onClick={() => controller.lists.stop()}
           >
             Stop
           </Button>
@@ -183,7 +184,7 @@ function Chips({ state: { query, moreOpen }, controller, ...room }: OptionsProps
           class="chip"
           aria-label={`Clear ${text}`}
           title={`Clear ${text}`}
-          onClick={() => controller.edit(clear)}
+          onClick={() => controller.form.edit(clear)}
         >
           <span class="chip-text">{text}</span>
           <span aria-hidden="true">×</span>
@@ -206,7 +207,7 @@ const textField = (
     placeholder={placeholder}
     value={state.query[name]}
     problem={problemOf(state, name)}
-    onInput={(value) => controller.edit({ [name]: value })}
+    onInput={(value) => controller.form.edit({ [name]: value })}
     onKeyDown={(event) => runOnEnter(event, controller)}
   />
 );
@@ -223,14 +224,14 @@ const filterField = ({ state, controller }: ViewProps, filter: Filter): VNode =>
     label={filter.label}
     placeholder={filter.placeholder}
     value={state.query[filter.name] ?? ''}
-    onInput={(value) => controller.edit({ [filter.name]: value === '' ? undefined : value })}
+    onInput={(value) => controller.form.edit({ [filter.name]: value === '' ? undefined : value })}
     onKeyDown={(event) => runOnEnter(event, controller)}
   />
 );
 
 /** Runs the query on Enter, unless that ends an input method's composition. */
 function runOnEnter({ key, isComposing }: KeyboardEvent, controller: Controller): void {
-  if (key === 'Enter' && !isComposing) void controller.run();
+  if (key === 'Enter' && !isComposing) void controller.lists.run();
 }
 
 interface MoreOptionsProps extends OptionsProps {
@@ -250,7 +251,7 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
           label="Read mode"
           options={READ_MODES}
           value={query.readMode}
-          onChange={(readMode) => controller.edit({ readMode })}
+          onChange={(readMode) => controller.form.edit({ readMode })}
         />
       </Labelled>
       <Labelled
@@ -264,7 +265,7 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
           options={SOURCES}
           value={query.serveFrom ?? 'etcd'}
           onChange={(source) =>
-            controller.edit({ serveFrom: source === 'etcd' ? undefined : source })
+            controller.form.edit({ serveFrom: source === 'etcd' ? undefined : source })
           }
         />
       </Labelled>
@@ -275,7 +276,7 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
           label="resourceVersionMatch"
           options={MATCH_RULES}
           value={query.resourceVersionMatch}
-          onChange={(resourceVersionMatch) => controller.edit({ resourceVersionMatch })}
+          onChange={(resourceVersionMatch) => controller.form.edit({ resourceVersionMatch })}
         />
       </Labelled>
       {textField(view, 'continueToken', 'continue token', 'from an earlier list')}
@@ -283,9 +284,9 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
         label="Skip unreadable objects"
         hidden={isUnsupported(state, 'skipUnreadable')}
         checked={query.skipUnreadable}
-        onChange={(skipUnreadable) => controller.edit({ skipUnreadable })}
+        onChange={(skipUnreadable) => controller.form.edit({ skipUnreadable })}
       />
-      <Button hidden={lacks(status, 'compare')} onClick={() => controller.compare()}>
+      <Button hidden={lacks(status, 'compare')} onClick={() => controller.lists.compare()}>
         Compare ways to read…
       </Button>
       <RunActions {...view} />
@@ -339,7 +340,7 @@ function RunActions({ state, controller }: ViewProps): VNode {
         class="menu-button"
         title="Run the list again, and read the API server's /metrics before and after it"
         hidden={!offersCounters(state)}
-        onClick={() => void controller.runWithCounters()}
+        onClick={() => void controller.lists.runWithCounters()}
       >
         Run with server counters
       </button>

@@ -28,7 +28,7 @@ export function SelectorInput({
 
     event.preventDefault();
     const [fix] = problemsOf(controller.store.state, [name]).flatMap(({ fixes = [] }) => fixes);
-    if (fix) controller.edit(fixEdit(name, fix));
+    if (fix) controller.form.edit(fixEdit(name, fix));
   };
 
   return (
@@ -41,15 +41,15 @@ export function SelectorInput({
       remark={remarkOn(state, name)}
       problem={problemOf(state, name)}
       complete={(cursor, show) =>
-        void controller.selectors.complete(name, cursor, (items, text, note) =>
+        void controller.form.selectors.complete(name, cursor, (items, text, note) =>
           show(
             items.map((item) => toSuggestion(item, text)),
             note,
           ),
         )
       }
-      onInput={(text) => controller.edit({ [name]: text })}
-      onEnter={() => void controller.run()}
+      onInput={(text) => controller.form.edit({ [name]: text })}
+      onEnter={() => void controller.lists.run()}
       onKeyDown={onKeyDown}
       onToggle={onToggle}
     />

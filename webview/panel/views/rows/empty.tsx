@@ -23,7 +23,7 @@ function readsText(isContext: boolean): string {
 async function tryDemo(controller: Controller): Promise<void> {
   await controller.connect({ source: DEMO_CHOICE });
   const { status, example, run } = controller.store.state;
-  if (isOpen(DEMO_CHOICE, status) && example === 'shown' && !run) await controller.run();
+  if (isOpen(DEMO_CHOICE, status) && example === 'shown' && !run) await controller.lists.run();
 }
 
 function stepOf({ state, controller }: ViewProps): Step {

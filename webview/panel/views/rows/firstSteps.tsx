@@ -12,7 +12,10 @@ import { selectorsOf } from '../../run/runPages';
 import type { Action } from '../run/failure';
 import type { ViewProps } from '../view';
 
-type ListStarter = Pick<Controller, 'run'> & { readonly trail: Pick<Controller['trail'], 'goTo'> };
+interface ListStarter {
+  readonly lists: Pick<Controller['lists'], 'run'>;
+  readonly trail: Pick<Controller['trail'], 'goTo'>;
+}
 
 /** The buttons that list Pods and Warning Events. After one list was empty or refused, offers only the other. */
 export function firstListActions(state: PanelState, controller: ListStarter): readonly Action[] {
@@ -26,7 +29,8 @@ export function firstListActions(state: PanelState, controller: ListStarter): re
   const isTyped = !run && ['', pods.resource].includes(query.resource);
   const listPods: Action = {
     text: 'List Pods',
-    act: () => (isTyped ? void controller.run({ resource: 'pods' }) : controller.trail.goTo(pods)),
+    act: () =>
+      isTyped ? void controller.lists.run({ resource: 'pods' }) : controller.trail.goTo(pods),
   };
   const listEvents: Action = {
     text: 'List Warning Events',

@@ -86,7 +86,7 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
       </span>
       <div class="footer-actions">
         <NextPage controller={controller} disabled={isLast} />
-        <Button disabled={isLast} onClick={() => void controller.fetchAllPages()}>
+        <Button disabled={isLast} onClick={() => void controller.lists.fetchAllPages()}>
           Fetch all pages
         </Button>
         <Menu text="Copy" side="above at-end" entries={copyEntries} />

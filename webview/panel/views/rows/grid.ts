@@ -90,7 +90,7 @@ export class Grid {
         this.rows?.setActive(position, cell, reveal);
         this.onChange?.();
       },
-      open: (row) => controller.open(row),
+      open: (row) => controller.rows.open(row),
       columns: () => this.look.columns,
       copyCell: ({ copy, title }, row) => controller.outputs.copy(copy(row), title.toLowerCase()),
       copyRows: (rows) => this.copyRows(rows, rows.length > 1),
@@ -274,7 +274,7 @@ export class Grid {
     if (filter === this.filter) return;
 
     this.filter = filter;
-    this.controller.arrange({ filter });
+    this.controller.rows.arrange({ filter });
     this.arrange();
   }
 
@@ -293,7 +293,7 @@ export class Grid {
     if (same?.descending) this.sort = null;
     else this.sort = { column: id, descending: same !== null, ...(cell !== undefined && { cell }) };
     this.head.show(this.sort);
-    this.controller.arrange({ sort: this.sort });
+    this.controller.rows.arrange({ sort: this.sort });
     this.arrange();
   }
 

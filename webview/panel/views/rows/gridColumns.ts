@@ -141,7 +141,7 @@ export class GridColumns {
   private choose(choice: ColumnChoice): void {
     const { resource } = this;
     const isNone = choice.shown === undefined && choice.widths.length === 0;
-    this.controller.chooseColumns(resource, isNone ? null : choice);
+    this.controller.rows.chooseColumns(resource, isNone ? null : choice);
     this.choices = { ...this.choices, [resource]: choice };
     this.layOut();
   }

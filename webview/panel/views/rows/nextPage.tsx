@@ -13,7 +13,7 @@ export function NextPage({ controller, disabled }: NextPageProps): VNode {
     <Button
       title="Next page (Alt+PageDown)"
       disabled={disabled}
-      onClick={() => controller.nextPage()}
+      onClick={() => controller.lists.nextPage()}
     >
       Next page
     </Button>

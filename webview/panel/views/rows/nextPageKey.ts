@@ -4,7 +4,7 @@ import { hasNextPage } from '../../run/run';
 import { hidesRun } from '../../state';
 
 export function connectNextPage(
-  controller: Pick<Controller, 'store' | 'nextPage'>,
+  controller: Pick<Controller, 'store'> & { readonly lists: Pick<Controller['lists'], 'nextPage'> },
   signal: AbortSignal,
 ): void {
   const onKey = (event: KeyboardEvent): void => {
@@ -22,7 +22,7 @@ export function connectNextPage(
 
     // The grid would move to another row.
     event.stopPropagation();
-    if (hasNextPage(run, status, watch)) controller.nextPage();
+    if (hasNextPage(run, status, watch)) controller.lists.nextPage();
   };
 
   document.addEventListener('keydown', onKey, { capture: true, signal });

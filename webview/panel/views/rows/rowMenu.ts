@@ -36,15 +36,18 @@ export function rowMenuEntries(
   ];
   if (!row || rows.length > 1) return copies;
 
-  const history = [{ text: 'Show history', act: () => controller.showHistory(row) }];
+  const history = [{ text: 'Show history', act: () => controller.rows.showHistory(row) }];
   if (!isPlainValue(row)) {
-    history.push({ text: 'Show manifests for recovery', act: () => controller.showRecovery(row) });
+    history.push({
+      text: 'Show manifests for recovery',
+      act: () => controller.rows.showRecovery(row),
+    });
   }
 
   return [
     {
       text: isPlainValue(row) ? 'Open value' : 'Open as YAML',
-      act: () => controller.open(row),
+      act: () => controller.rows.open(row),
     },
     ...(lacks(controller.store.state.status, 'history') ? [] : history),
     ...linksFor(row, controller),
@@ -62,7 +65,7 @@ function linksFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
 
   const items = linkNames(row, columns).map((name) => ({
     text: linkTitles[name],
-    act: () => void controller.followLink(name, row),
+    act: () => void controller.rows.followLink(name, row),
   }));
   return [null, ...items];
 }
@@ -120,7 +123,7 @@ function filtersFor({ labels }: ListRow, controller: Controller): readonly MenuE
     .slice(0, MAX_LABELS)
     .map((term) => ({
       text: `Filter by ${cellText(term)}`,
-      act: () => controller.filterByLabel(term),
+      act: () => controller.rows.filterByLabel(term),
     }));
   return items.length === 0 ? [] : [null, ...items];
 }

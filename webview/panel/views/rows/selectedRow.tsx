@@ -25,7 +25,8 @@ function changeTitle({ at, isStated, count }: SeenChange): string {
 
 export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode | null {
   const { state, controller, grid } = props;
-  const { summaries, trail } = controller;
+  const { trail } = controller;
+  const { summaries } = controller.rows;
   const { run, status, tab } = state;
   const { activeRow } = grid.keys;
   const canRead = run !== null && status.state === 'connected' && !isElsewhere(run, status);
@@ -36,7 +37,7 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
   // Read nothing while a list runs, so that it has the network connection to itself.
   const wanted = tab === 'rows' && !isRunning(run) ? row : undefined;
   useLayoutEffect(() => {
-    if (wanted) controller.summarize(wanted);
+    if (wanted) controller.rows.summarize(wanted);
     return () => summaries.cancel();
   }, [wanted]);
   const shown = row && row.key === summaries.shown.key ? summaries.shown : {};
@@ -62,7 +63,7 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
   });
   const read = (): void => {
     grid.element.focus({ preventScroll: true });
-    if (row) controller.summarize(row, true);
+    if (row) controller.rows.summarize(row, true);
   };
 
   return (

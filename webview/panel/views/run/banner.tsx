@@ -13,7 +13,7 @@ function serverBanner({ state, controller }: ViewProps): VNode | null {
   if (state.server === 'up' || saysServerGone(state)) return null;
 
   const isGone = state.server === 'gone';
-  const again = { text: 'Run again', act: () => controller.startAgain() };
+  const again = { text: 'Run again', act: () => controller.lists.startAgain() };
   const log = logAction(controller);
   return (
     <div class="banner">
@@ -76,7 +76,7 @@ function intendedBanner({ state: { intended, status }, controller }: ViewProps):
 
   const other =
     status.state === 'connected'
-      ? { text: `Run on ${cellText(status.name)}`, act: () => controller.runHere() }
+      ? { text: `Run on ${cellText(status.name)}`, act: () => controller.lists.runHere() }
       : {
           text: 'Dismiss',
           act: () => controller.store.dispatch({ type: 'intended', intended: null }),

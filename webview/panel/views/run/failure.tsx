@@ -23,13 +23,13 @@ const firstPage = { continueToken: '', resourceVersion: '', resourceVersionMatch
 function actionsFor(controller: Controller, run: Run, failure: Failure): readonly Action[] {
   const again = (text: string, over: Partial<ListQuery> = {}): Action => ({
     text,
-    act: () => controller.startAgain(over),
+    act: () => controller.lists.startAgain(over),
   });
   const log = logAction(controller);
   const onward: Action = {
     text: 'Continue at latest revision',
     tooltip: 'The remaining rows may be inconsistent with the rows already read',
-    act: () => controller.continueAtLatest(),
+    act: () => controller.lists.continueAtLatest(),
   };
   const { status } = controller.store.state;
   const canSkip = !lacks(status, 'skipUnreadable');

@@ -14,7 +14,7 @@ export function Offer({ state, controller }: ViewProps): VNode | null {
   if (tab === 'explain' || watch.rows) return null;
 
   const compare = (): void => {
-    controller.runCheaper(offer);
+    controller.lists.runCheaper(offer);
 
     // The button goes away with its run.
     focusById(`tab-${tab}`);

@@ -229,7 +229,7 @@ function actionsOf(facts: TokenFacts, { state, controller }: ViewProps): VNode {
     focusById('token-paste');
   };
 
-  const use = (): void => controller.edit(continuedQuery(controller.store.state, facts.token));
+  const use = (): void => controller.form.edit(continuedQuery(controller.store.state, facts.token));
   const copyEntries = (): MenuEntry[] => [
     { text: 'Token', act: () => outputs.copy(facts.token, 'token') },
     { text: 'Start key', act: () => outputs.copy(facts.start, 'start key') },

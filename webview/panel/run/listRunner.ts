@@ -1,0 +1,403 @@
+/** Starts, continues and stops the panel's lists. */
+import { CancellationTokenSource } from 'vscode-jsonrpc';
+import { isServed } from '#protocol/costs/served';
+import {
+  isStillOpen,
+  takeHandle,
+  type ConnectionHandle,
+  type WithHandle,
+} from '#protocol/messages/handle';
+import type { PanelClient } from '#protocol/messages/panelRpc';
+import type {
+  HistoryEntry,
+  ListDone,
+  ListEvent,
+  ListParams,
+  ListQuery,
+  Measure,
+} from '#protocol/model';
+import type { CheckResult } from '#protocol/queries/check';
+import { checkThenList, type Clearance } from '#protocol/queries/checkThenList';
+import type { Extent, ListToRun, PanelList } from '#protocol/queries/panelList';
+import { readsRest, weightOf } from '#protocol/queries/unlimited';
+import { estimateRest } from '../explain/estimateFromRun';
+import { attempt, failureOfError, reportOtherConnection, send } from '../failures';
+import type { FocusTarget } from '../focusTarget';
+import type { KeptScreen } from '../panelState';
+import { emptyQuery } from '../query/query';
+import type { QueryForm } from '../query/queryForm';
+import type { Trail } from '../rows/trail';
+import { hidesRun } from '../state';
+import type { Store } from '../store';
+import { connectionChanged, whyNoRun } from '../texts';
+import type { Watcher } from '../watch/watcher';
+import {
+  canResume,
+  handleOfRun,
+  isRunning,
+  type Continuation,
+  type Run,
+  type RunCause,
+} from './run';
+import { lacksToken, listOfRun, runInBar } from './shownList';
+import { workOut } from './workOut';
+
+/** The first list of a run, or one that continues it. `extent` counts the pages from here on. */
+interface Start extends ListToRun, Pick<Continuation, 'cause' | 'continueToken'> {
+  readonly serverCounters?: ListParams['serverCounters'];
+  /** Takes the place of ending the trail. */
+  readonly onBegin?: () => void;
+}
+
+const FRESH = { cause: 'fresh', continueToken: '' } as const;
+
+export class ListRunner {
+  private listNumber = 0;
+  private counting = new CancellationTokenSource();
+  private listing = new CancellationTokenSource();
+  /** Grows whenever a run is abandoned or replaced, so that its late results can be ignored. */
+  private runs = 0;
+  private readonly session = crypto.randomUUID();
+
+  constructor(
+    private readonly store: Store,
+    private readonly rpc: PanelClient,
+    private readonly form: QueryForm,
+    private readonly trail: Trail,
+    private readonly watcher: Watcher,
+    private readonly focus: (target: FocusTarget) => void,
+  ) {}
+
+  /** Runs the query of the query bar. If that is a past run's, reads as far as that run did. */
+  run(over: Partial<ListQuery> = {}): Promise<void> {
+    const { state } = this.store;
+    const shown = runInBar(state);
+    const extent = shown?.past ? listOfRun(shown).extent : 1;
+    return this.runList({ query: { ...state.query, ...over }, extent });
+  }
+
+  /** Runs the query on the open source, although it was meant for another. */
+  runHere(): void {
+    this.store.dispatch({ type: 'intended', intended: null });
+    this.focus('query');
+    void this.run();
+  }
+
+  /** Puts a list from the host into the query bar and runs it. */
+  runGiven(list: ListToRun): Promise<void> {
+    this.form.replace(list.query);
+    return this.runList({ ...list, query: this.store.state.query });
+  }
+
+  runLink(list: ListToRun, onBegin: () => void): void {
+    this.form.setLinked(list.query);
+    void this.runList({ ...list, query: this.store.state.query, onBegin });
+  }
+
+  restore({ query, view }: PanelList, kept: KeptScreen): void {
+    this.watcher.stop();
+    this.stop();
+    this.form.setLinked(query);
+    this.store.dispatch({ type: 'back', ...kept, view });
+    if (this.trail.takeWatch(query)) void this.watcher.start();
+  }
+
+  /** Runs a cheaper way beside the run on the screen. */
+  runCheaper(list: ListToRun): void {
+    const { run } = this.store.state;
+    const isCompared = run !== null && !hidesRun(this.store.state);
+    if (isCompared) this.store.dispatch({ type: 'pinToCompare' });
+    void this.runGiven(isCompared ? { ...list, view: this.trail.listOf(run).view } : list);
+  }
+
+  private async runList(list: Omit<Start, keyof typeof FRESH>): Promise<void> {
+    if (!this.requireIntended() || !this.requireConnection()) return;
+
+    // A run is known by the identity of its query.
+    await this.checkThenList({ ...list, query: { ...list.query }, ...FRESH });
+  }
+
+  /** Runs the shown list again, between two reads of the API server's metrics. */
+  async runWithCounters(): Promise<void> {
+    const { run } = this.store.state;
+    if (!run || !this.requireConnection()) return;
+
+    const list = { ...this.trail.listOf(run), query: { ...run.query } };
+    await this.checkThenList({ ...list, ...FRESH, serverCounters: true });
+  }
+
+  private async continueList(
+    cause: RunCause,
+    extent: Extent,
+    continueToken: string,
+  ): Promise<void> {
+    const { run } = this.store.state;
+    if (!run || !this.requireConnection()) return;
+
+    const counters = isServed(run.total) && run.total.counts && { serverCounters: true };
+    await this.checkThenList({ query: run.query, extent, cause, continueToken, ...counters });
+  }
+
+  /**
+   * Checks the query, counts and asks first if the list may be large, and runs it. A failed count
+   * is shown as a failed list.
+   */
+  private async checkThenList(start: Start): Promise<void> {
+    this.endCounting();
+    const { store, runs } = this;
+    const handle = takeHandle(store.state.status);
+    const isNewest = (): boolean => runs === this.runs;
+    const isWanted = (): boolean => isNewest() && isStillOpen(handle, store.state.status);
+    try {
+      const ended = await checkThenList(start.query, {
+        check: () => this.check(start, isNewest),
+        measure: () => this.measure({ ...start.query, handle }),
+        confirm: (text, fillsCache) => this.confirm({ ...start.query, handle }, text, fillsCache),
+        isWanted,
+        list: (clearance) => this.list(start, clearance, handle),
+      });
+      if (ended.end === 'invalid') this.refuse(start, ended.check);
+      else if (ended.end !== 'listed' && isNewest()) {
+        this.endCounting();
+        if (!isStillOpen(handle, store.state.status)) {
+          store.dispatch({ type: 'trouble', failure: connectionChanged });
+        }
+      }
+    } catch (error) {
+      if (!isNewest()) return;
+
+      const listId = this.begin(start);
+      store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
+    }
+  }
+
+  /** Checks a query before it runs. Undefined if the check failed, or the run is no longer wanted. */
+  private async check(start: Start, isNewest: () => boolean): Promise<CheckResult | undefined> {
+    const check = await attempt(this.store, () => this.rpc.call('check', start.query));
+    const isFresh = start.cause === 'fresh';
+    if (!check || !isNewest() || (!isFresh && reportOtherConnection(this.store))) return undefined;
+
+    this.form.showCheck(start.query, check);
+
+    // The query of a later page has run already: it was confirmed, and is not in the query bar to be fixed.
+    return isFresh ? check : { ...check, problems: [], unlimited: false };
+  }
+
+  /** Puts an invalid query into the query bar, and focuses the field with the problem. */
+  private refuse({ query }: Start, check: CheckResult): void {
+    this.store.dispatch({ type: 'edit', patch: query });
+    this.store.dispatch({ type: 'checked', query: this.store.state.query, result: check });
+    this.focus(check);
+  }
+
+  private measure(query: WithHandle<ListQuery>): Promise<Measure> {
+    this.store.dispatch({ type: 'counting', on: true });
+    this.counting = new CancellationTokenSource();
+    return this.rpc.call('measure', query, this.counting.token);
+  }
+
+  private async confirm(
+    { resource, handle }: WithHandle<ListQuery>,
+    text: string,
+    fillsCache = false,
+  ): Promise<boolean> {
+    return (await this.rpc.call('confirmUnlimited', { text, resource, fillsCache, handle })).yes;
+  }
+
+  /** Stops the running list, and shows a new one as running. Returns its id. */
+  private begin({ query, extent, view, cause, continueToken, onBegin }: Start): string {
+    if (cause === 'fresh') {
+      if (onBegin) onBegin();
+      else this.trail.endUnlessAt(query);
+      this.watcher.stop();
+    }
+
+    this.stop();
+    this.listing = new CancellationTokenSource();
+    const listId = `${this.session}-${++this.listNumber}`;
+    const how = { follow: extent === 'all', cause, continueToken, ...(view && { view }) };
+    this.store.dispatch({ type: 'run', listId, at: Date.now(), query, ...how });
+    return listId;
+  }
+
+  private async list(start: Start, clearance: Clearance, handle: ConnectionHandle): Promise<void> {
+    const before = this.store.state.run?.listId ?? '';
+    const listId = this.begin(start);
+    const { runs } = this;
+    const { query, extent, continueToken, serverCounters } = start;
+    const rows = this.store.state.run?.rowsBefore ?? 0;
+    const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
+    try {
+      const how = { ...clearance, acknowledged: true, cells: true, serverCounters };
+      const params = { listId, query, position, follow: extent === 'all', handle, ...how };
+      const done = await this.rpc.call('list', params, this.listing.token);
+      this.store.dispatch({ type: 'done', listId, done });
+      const { run } = this.store.state;
+      if (run?.listId !== listId) return;
+
+      // Stop may have come too late to end this page, but it ends the later ones.
+      const token = done.failure || runs !== this.runs ? '' : done.total.continue;
+      if (extent !== 'all' && extent > 1 && token !== '') {
+        const rest = { extent: extent - 1, cause: 'nextPage', continueToken: token } as const;
+        await this.list({ ...start, ...rest }, { confirmed: false, measured: false }, handle);
+        return;
+      }
+
+      // No API server reports its requests to etcd, so they are worked out afterwards.
+      if (run.isWorkingOut) void workOut(this.store, this.rpc, listId);
+      this.checkAfterList(done);
+    } catch (error) {
+      this.store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
+    }
+  }
+
+  /**
+   * Follows up on an ended list: checks its warnings again, looks for typos if nothing matched, and
+   * starts a pending watch.
+   */
+  private checkAfterList({ failure }: ListDone): void {
+    const { check, query, run } = this.store.state;
+
+    // The list may have read the definition that a warning was about.
+    if (check?.problems.length) this.form.checkNow();
+
+    // A Deployment gives its Pods the labels that it selects, so they cannot be misspelled.
+    const isOfDeployment = this.trail.stepOf(query)?.next?.name === 'replicaSets';
+    if (!failure && run?.rowCount === 0 && !isOfDeployment) this.form.selectors.checkMatches(true);
+    if (run?.phase === 'done' && this.trail.takeWatch(run.query)) void this.watcher.start();
+  }
+
+  /** Acknowledges a batch. The server pauses a list when the page falls behind. */
+  taken(events: readonly ListEvent[]): void {
+    const last = events.at(-1);
+    if (!last) return;
+
+    const { listId, seq } = last;
+    this.rpc.call('taken', { listId, seq }).catch(() => undefined);
+  }
+
+  /** Abandons a run that is still being checked or counted. */
+  private endCounting(): void {
+    this.runs += 1;
+    if (!this.store.state.counting) return;
+
+    this.store.dispatch({ type: 'counting', on: false });
+    this.counting.cancel();
+  }
+
+  /** Ends the running list, if there is one, and what is being counted. */
+  stop(): void {
+    this.endCounting();
+    const { run } = this.store.state;
+    if (!isRunning(run) || run.phase === 'stopping') return;
+
+    this.store.dispatch({ type: 'stopping' });
+    this.listing.cancel();
+  }
+
+  nextPage(): void {
+    const { run } = this.store.state;
+    if (run) void this.readOn(run, 1);
+  }
+
+  /** Continues a run after its last whole page. */
+  private async readOn(run: Run, extent: Extent): Promise<void> {
+    const { phase, resume, total } = run;
+    if (resume?.token && canResume(run)) await this.continueList('resume', extent, resume.token);
+    else if (phase === 'done' && total?.continue) {
+      await this.continueList('nextPage', extent, total.continue);
+    } else if (phase === 'stopped' && this.requireConnection()) {
+      // It has no whole page.
+      await this.checkThenList({ ...this.trail.listOf(run), extent, ...FRESH });
+    }
+  }
+
+  /** Fetches the remaining pages. Asks first if the rest is large, as a list without a limit does. */
+  async fetchAllPages(): Promise<void> {
+    const { run } = this.store.state;
+    if (!run) return;
+
+    this.endCounting();
+    const { runs } = this;
+    const query = { ...run.query, handle: handleOfRun(run) };
+    let rest = estimateRest(run);
+
+    // An API server does not count the rest of a list with a selector. If it counts nothing, we go on.
+    if (!rest && run.served) rest = await this.measure(query).catch(() => undefined);
+    if (runs !== this.runs) return;
+
+    this.store.dispatch({ type: 'counting', on: false });
+    if (!this.requireConnection() || reportOtherConnection(this.store, run)) return;
+
+    if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
+      const text = readsRest(run.query, rest, !run.served);
+      if (!(await attempt(this.store, () => this.confirm(query, text)))) return;
+    }
+
+    if (runs === this.runs) await this.readOn(run, 'all');
+  }
+
+  /** Continues with the token that a 410 offered. The new rows come from a later snapshot. */
+  continueAtLatest(): void {
+    const { run } = this.store.state;
+    const token = run?.failure?.continueToken;
+    if (run && token) void this.continueList('laterSnapshot', run.follow ? 'all' : 1, token);
+  }
+
+  /** Runs the list again from its first page, at the latest revision. */
+  startAgain(over: Partial<ListQuery> = {}): void {
+    if (!this.requireConnection()) return;
+
+    const { state } = this.store;
+    const { skipUnreadable, ...query } = {
+      ...emptyQuery,
+      ...(state.run && !lacksToken(state.run) ? state.run.query : state.query),
+      ...over,
+    };
+    const shown = state.run ? this.trail.listOf(state.run) : { extent: 1 };
+    if (state.run && !state.run.past) this.store.dispatch({ type: 'intended', intended: null });
+
+    // Skipping applies to this run only, so it does not go into the query bar.
+    this.form.set(over.skipUnreadable === false ? { ...query, skipUnreadable } : query);
+    void this.runList({ ...shown, query: { ...this.store.state.query, skipUnreadable } });
+  }
+
+  showPast(entry: HistoryEntry): void {
+    this.watcher.stop();
+    this.stop();
+    this.trail.endUnlessAt(entry.query);
+    this.store.dispatch({ type: 'past', entry });
+    this.form.checkNow();
+  }
+
+  /** The host opens the comparison's page, which asks before it reads. */
+  compare(): void {
+    if (!this.requireIntended() || !this.requireConnection()) return;
+
+    const { state } = this.store;
+    const shown = runInBar(state);
+    const toTheEnd = shown !== undefined && listOfRun(shown).extent === 'all';
+    send(this.store, this.rpc, 'compare', { query: state.query, toTheEnd });
+  }
+
+  /** Asks the user to choose if the query is meant for another source. */
+  private requireIntended(): boolean {
+    const { intended } = this.store.state;
+    if (!intended) return true;
+
+    this.store.dispatch({ type: 'intended', intended: { ...intended, isShown: true } });
+    this.focus('banner');
+    return false;
+  }
+
+  /** Says why nothing can run, and offers the connections if none is open. The current rows stay. */
+  private requireConnection(): boolean {
+    const sentence = whyNoRun(this.store.state);
+    if (sentence === '') return true;
+
+    this.store.dispatch({ type: 'trouble', failure: { code: 'notConnected', sentence } });
+    const { status, server } = this.store.state;
+    if (status.state === 'disconnected' && server !== 'gone') this.focus('connections');
+    return false;
+  }
+}
