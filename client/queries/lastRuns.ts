@@ -1,9 +1,11 @@
 /** What the last run of each query cost, as long as the window is open. */
+import { createHash } from 'node:crypto';
 import type { Failure } from '#protocol/messages/errors';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { ListTotal } from '#protocol/model';
 import type { FileRequest } from '#protocol/queries/queryFiles';
 import { Emitter } from '../common/emitter';
+import type { ChosenQuery, EditorQueryFile } from './place';
 
 export interface LastRun {
   /** Milliseconds since 1970 of its end. */
@@ -17,6 +19,12 @@ export interface LastRun {
   readonly failure?: Failure;
 }
 
+interface KeptRun {
+  readonly uri: string;
+  readonly key: string;
+  readonly run: LastRun;
+}
+
 /** Runs kept of all files together; the oldest go first. */
 export const MAX_RUNS = 2000;
 
@@ -24,33 +32,67 @@ export const MAX_RUNS = 2000;
 export class LastRuns {
   /** Fires with the URI of the file that changed. */
   readonly changed = new Emitter<string>();
-  private readonly runs = new Map<string, { readonly uri: string; readonly run: LastRun }>();
+  private readonly runs = new Map<string, KeptRun>();
 
-  put(uri: string, request: FileRequest, run: LastRun): void {
-    const key = keyOf(uri, request);
-    this.runs.delete(key);
-    this.runs.set(key, { uri, run });
-    const [oldest] = this.runs.keys();
-    if (this.runs.size > MAX_RUNS && oldest !== undefined) this.runs.delete(oldest);
-    this.changed.fire(uri);
+  put({ file, index }: ChosenQuery, run: LastRun): void {
+    const key = keysOf(file)[index];
+    if (key !== undefined) this.keep({ uri: file.uri, key, run });
   }
 
-  of(uri: string, request: FileRequest): LastRun | undefined {
-    return this.runs.get(keyOf(uri, request))?.run;
+  of({ file, index }: ChosenQuery): LastRun | undefined {
+    return this.runs.get(`${keysOf(file)[index]} ${file.uri}`)?.run;
   }
 
   /** Whether anything of this file was run. */
   has(uri: string): boolean {
     return [...this.runs.values()].some((each) => each.uri === uri);
   }
+
+  /** Moves the runs along with a renamed file or folder. */
+  rename(oldUri: string, newUri: string): void {
+    for (const [id, kept] of [...this.runs]) {
+      if (!`${kept.uri}/`.startsWith(`${oldUri}/`)) continue;
+
+      this.runs.delete(id);
+      this.keep({ ...kept, uri: newUri + kept.uri.slice(oldUri.length) });
+    }
+  }
+
+  private keep(kept: KeptRun): void {
+    const id = `${kept.key} ${kept.uri}`;
+    this.runs.delete(id);
+    this.runs.set(id, kept);
+    const [oldest] = this.runs.keys();
+    if (this.runs.size > MAX_RUNS && oldest !== undefined) this.runs.delete(oldest);
+    this.changed.fire(kept.uri);
+  }
 }
 
-function keyOf(
-  uri: string,
-  { query, unresolved, continueOf, follow, context, kubeconfig }: FileRequest,
-): string {
+type QueryKeys = readonly (string | undefined)[];
+
+const knownKeys = new WeakMap<EditorQueryFile, QueryKeys>();
+
+/**
+ * Identifies each query of a file, wherever it stands. A page's key includes that of the page before
+ * it, so editing one drops the runs of all later ones. A query with errors has none.
+ */
+function keysOf(file: EditorQueryFile): QueryKeys {
+  const known = knownKeys.get(file);
+  if (known !== undefined) return known;
+
+  const keys: (string | undefined)[] = [];
+  for (const { request } of file.queries) keys.push(request ? keyOf(request, keys) : undefined);
+  knownKeys.set(file, keys);
+  return keys;
+}
+
+function keyOf(request: FileRequest, earlier: QueryKeys): string {
+  const { query, unresolved, continueOf, follow, context, kubeconfig } = request;
+  const parent = continueOf === null ? 'first' : earlier[continueOf];
+
   // A run can discover a CRD, and must still belong to its query afterwards.
   const written = { ...query, ...unresolved, isNamespaceAssumed: undefined };
   const texts = Object.entries(written).sort(([a], [b]) => (a < b ? -1 : 1));
-  return JSON.stringify([uri, continueOf, follow, context, kubeconfig, texts]);
+  const all = JSON.stringify([parent, follow, context, kubeconfig, texts]);
+  return createHash('sha256').update(all).digest('base64');
 }

@@ -1,4 +1,5 @@
 /** Keeps a query with `--context` from running on any other source. */
+import type { CancellationToken } from 'vscode';
 import { plainText } from '#common/text/escape';
 import type { ConnectionHandle } from '#protocol/messages/handle';
 import { contextSource, sameSource } from '#protocol/connections/sources';
@@ -7,19 +8,23 @@ import type { Connections } from '../connections/connections';
 import { refused } from '../lsp/failure';
 
 export class NamedContexts {
-  constructor(private readonly connections: Pick<Connections, 'ensureOpen'>) {}
+  constructor(private readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen'>) {}
 
   /**
-   * Opens the context if all requests name the same one. With a mix it opens nothing, since that
-   * would move the queries without `--context` to another cluster.
+   * The context that all requests name, unless it is open. None for a mix, since opening one would
+   * move the queries without `--context` to another cluster.
    */
-  async open(requests: readonly FileRequest[]): Promise<void> {
+  toOpen(requests: readonly FileRequest[]): string | undefined {
     const [first] = requests;
-    if (first?.context === undefined) return;
-    if (requests.some(({ context }) => context !== first.context)) return;
+    if (first?.context === undefined) return undefined;
+    if (requests.some(({ context }) => context !== first.context)) return undefined;
     if (first.kubeconfig !== undefined) throw refused(OTHER_KUBECONFIG);
 
-    await this.connections.ensureOpen({ kind: 'context', id: first.context });
+    return this.connections.isOpen(contextSource(first.context)) ? undefined : first.context;
+  }
+
+  async open(context: string, token: CancellationToken): Promise<void> {
+    await this.connections.ensureOpen(contextSource(context), token);
   }
 
   /** Throws a sentence if the request names a context other than the handle's. */

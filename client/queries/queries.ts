@@ -1,7 +1,6 @@
 /** Commands for query files. */
-import { CancellationTokenSource, window } from 'vscode';
+import { CancellationTokenSource, window, workspace } from 'vscode';
 import { takeHandle } from '#protocol/messages/handle';
-import type { FileRequest } from '#protocol/queries/queryFiles';
 import type { RunInFile } from '#protocol/queries/queryToExplain';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
@@ -19,7 +18,7 @@ import { LastRuns } from './lastRuns';
 import { Lists } from './lists';
 import { refused } from '../lsp/failure';
 import { NamedContexts } from './namedContexts';
-import { CHANGED, QueryFiles, runnable, type Cursor } from './place';
+import { CHANGED, QueryFiles, runnable, type ChosenQuery, type Cursor } from './place';
 import { ReceiptLenses } from './receiptLenses';
 import { ResultDocuments, resultPages } from './resultDocuments';
 import { RunMarks } from './runMarks';
@@ -28,7 +27,7 @@ import { QueryRunner } from './runner';
 export interface QueriesSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
-  readonly connections: Pick<Connections, 'ensureOpen'>;
+  readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen'>;
   readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
   readonly comparison: Pick<WaysComparison, 'run'>;
   readonly largeReads: LargeReads;
@@ -64,7 +63,11 @@ export class Queries {
       makeSource: () => new CancellationTokenSource(),
       now: Date.now,
     });
-    this.subscriptions = [this.runner, lenses, lenses.register(), documents, marks];
+    const renames = workspace.onDidRenameFiles(({ files }) => {
+      for (const { oldUri, newUri } of files)
+        this.runs.rename(oldUri.toString(), newUri.toString());
+    });
+    this.subscriptions = [this.runner, lenses, lenses.register(), documents, marks, renames];
   }
 
   /** `argument` comes from a lens. Any other value means the query at the cursor. */
@@ -87,18 +90,20 @@ export class Queries {
     const explained = await this.setup.lsp.request('etcdList/explain', { uri, version, index });
     if (explained === null) throw refused(CHANGED);
 
-    const lastRun = this.runToExplain(uri, file.queries[index]?.request);
+    const lastRun = this.runToExplain({ file, index });
     this.setup.panel.explainQuery({ ...explained, ...(lastRun && { lastRun }) });
   }
 
   /** A query's last run on the open connection, if that shows what its list costs. */
-  private runToExplain(uri: string, request?: FileRequest | null): RunInFile | undefined {
+  private runToExplain(chosen: ChosenQuery): RunInFile | undefined {
+    const request = chosen.file.queries[chosen.index]?.request;
+
     // A list that begins at a token shows only the rest of its range.
     if (!request || request.continueOf !== null || request.query.continueToken !== '') {
       return undefined;
     }
 
-    const { connection, total, etcdCost, failure } = this.runs.of(uri, request) ?? {};
+    const { connection, total, etcdCost, failure } = this.runs.of(chosen) ?? {};
     const open = takeHandle(this.setup.status.status).number;
     if (open === null || connection !== open || !total || failure) return undefined;
     return { connectionNumber: open, total, etcdCost };

@@ -2,9 +2,9 @@
 import { CodeLens, EventEmitter, languages, Range } from 'vscode';
 import type { CodeLensProvider, Disposable, TextDocument } from 'vscode';
 import { queryDocuments } from '#protocol/names';
-import type { FileQueries } from '#protocol/queries/queryFiles';
 import type { LspCaller } from '../lsp/lspClient';
 import type { LastRuns } from './lastRuns';
+import type { EditorQueryFile } from './place';
 import { receiptText } from './receiptText';
 
 type Versioned = Pick<TextDocument, 'uri' | 'version'>;
@@ -30,18 +30,17 @@ export class ReceiptLenses implements CodeLensProvider {
     if (!this.runs.has(uri)) return [];
 
     const answer = await this.lsp.request('etcdList/queries', { uri });
-    return answer?.version === document.version ? this.lensesOf(document, answer) : [];
+    return answer?.version === document.version ? this.lensesOf({ ...answer, uri }) : [];
   }
 
   dispose(): void {
     for (const each of this.subscriptions) each.dispose();
   }
 
-  private lensesOf(document: Versioned, { queries }: FileQueries): CodeLens[] {
-    const uri = document.uri.toString();
-    return queries.flatMap(({ request, anchor }) => {
-      const run = request && this.runs.of(uri, request);
-      if (!request || !run) return [];
+  private lensesOf(file: EditorQueryFile): CodeLens[] {
+    return file.queries.flatMap(({ anchor }, index) => {
+      const run = this.runs.of({ file, index });
+      if (!run) return [];
 
       // VS Code would draw an icon for `$(x)`.
       const title = receiptText(run, Date.now()).replaceAll('$(', '$ (');

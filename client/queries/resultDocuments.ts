@@ -66,27 +66,34 @@ export class ResultDocuments implements TextDocumentContentProvider, DocumentLin
   async open(file: string, text: string): Promise<ResultPage> {
     const uri = pageUri(this.kind, file);
     const key = uri.toString();
-    const set = (changed: string, links: readonly QueryLink[] = []): void => {
-      this.links.set(key, links);
-      if (this.texts.get(key) === changed) return;
-
-      this.texts.set(key, changed);
-      this.changed.fire(uri);
-    };
-
-    set(text);
+    this.set(uri, text);
     await this.show(await workspace.openTextDocument(uri));
     return {
       show: (changed, links) => {
         // Do not keep text for a document that was closed.
-        if (this.texts.has(key)) set(changed, links);
+        if (this.texts.has(key)) this.set(uri, changed, links);
       },
     };
+  }
+
+  /** Empties a file's document, if it is open. */
+  clear(file: string): void {
+    const uri = pageUri(this.kind, file);
+    if (this.texts.has(uri.toString())) this.set(uri, '');
   }
 
   dispose(): void {
     for (const subscription of this.subscriptions) subscription.dispose();
     this.texts.clear();
+  }
+
+  private set(uri: Uri, text: string, links: readonly QueryLink[] = []): void {
+    const key = uri.toString();
+    this.links.set(key, links);
+    if (this.texts.get(key) === text) return;
+
+    this.texts.set(key, text);
+    this.changed.fire(uri);
   }
 
   private async show(document: TextDocument): Promise<void> {

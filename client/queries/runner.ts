@@ -1,5 +1,6 @@
 /** Runs queries of files: in the panel, with results beside, all in order. */
 import type { AbstractCancellationTokenSource } from 'vscode-jsonrpc';
+import { plainText } from '#common/text/escape';
 import { isStillOpen, takeHandle, type WithHandle } from '#protocol/messages/handle';
 import type { FileRequest } from '#protocol/queries/queryFiles';
 import { queryText } from '#protocol/wording/queryText';
@@ -24,11 +25,11 @@ import { Sheet, type SheetParts } from './sheet';
 
 export interface RunnerParts extends Pick<SheetParts, 'now'> {
   readonly access: EditorAccess;
-  readonly contexts: Pick<NamedContexts, 'open' | 'require'>;
+  readonly contexts: Pick<NamedContexts, 'toOpen' | 'open' | 'require'>;
   readonly files: Pick<QueryFiles, 'current'>;
   readonly lists: Lists;
   readonly runs: LastRuns;
-  readonly documents: Pick<ResultDocuments, 'open'>;
+  readonly documents: Pick<ResultDocuments, 'open' | 'clear'>;
   readonly marks: Pick<RunMarks, 'clear' | 'mark'>;
   readonly panel: { runQuery(given: GivenQuery): void };
   /** Shows that something runs, with a way to stop it. */
@@ -68,13 +69,13 @@ export class QueryRunner {
       follow: follow || request.follow,
       ...(client && { client }),
       onEnd: (ended) => {
-        runs.put(file.uri, request, { at: now(), connection, connectionName, ...ended });
+        runs.put(one, { at: now(), connection, connectionName, ...ended });
       },
     });
   }
 
   async beside(chosen: ChosenQuery): Promise<void> {
-    const one = await this.connectFor(chosen);
+    const one = await this.connectFor(chosen, () => this.dropResults(chosen.file));
     if (one === undefined) return;
 
     const { file, request, handle } = one;
@@ -90,7 +91,7 @@ export class QueryRunner {
   /** Tokens are taken from the results of this run. Goes on after a failure that concerns only its own query. */
   async all(given: EditorQueryFile): Promise<void> {
     const requests = given.queries.flatMap(({ request }) => request ?? []);
-    const job = await this.connect(given, requests);
+    const job = await this.connect(given, requests, () => this.dropResults(given));
     if (job === undefined) return;
 
     const { file } = job;
@@ -109,22 +110,42 @@ export class QueryRunner {
     });
   }
 
-  /** Returns the file as it reads on the connection. Undefined if the user did not connect. */
+  /** Keeps the last results from passing for those of a run that is still connecting, or failed to. */
+  private dropResults({ uri }: EditorQueryFile): void {
+    this.running.get(uri)?.cancel();
+    this.running.delete(uri);
+    this.parts.documents.clear(uri);
+  }
+
+  /**
+   * Returns the file as it reads on the connection. Undefined if the user did not connect.
+   * `onConnecting` is called before a context is opened for the requests.
+   */
   private async connect(
     file: EditorQueryFile,
     requests: readonly FileRequest[],
+    onConnecting?: () => void,
   ): Promise<FileJob | undefined> {
-    const { contexts, access, files } = this.parts;
+    const { contexts, access, files, progress } = this.parts;
     const before = access.facts().status;
-    await contexts.open(requests);
+    const context = contexts.toOpen(requests);
+    if (context !== undefined) {
+      onConnecting?.();
+      const title = `connecting to "${plainText(context)}"`;
+      await progress(title, ({ token }) => contexts.open(context, token));
+    }
+
     const handle = await askForHandle(access);
     if (handle === undefined) return undefined;
     return { handle, file: isStillOpen(handle, before) ? file : await files.current(file) };
   }
 
-  private async connectFor(chosen: ChosenQuery): Promise<WithHandle<Runnable> | undefined> {
+  private async connectFor(
+    chosen: ChosenQuery,
+    onConnecting?: () => void,
+  ): Promise<WithHandle<Runnable> | undefined> {
     const { request } = runnable(chosen);
-    const job = await this.connect(chosen.file, [request]);
+    const job = await this.connect(chosen.file, [request], onConnecting);
     if (job === undefined) return undefined;
 
     this.parts.contexts.require(request, job.handle);
@@ -133,12 +154,11 @@ export class QueryRunner {
 
   /** Looks up the last run of each query, for its continue token. */
   lastOf(
-    { uri, queries }: EditorQueryFile,
+    file: EditorQueryFile,
     handle = takeHandle(this.parts.access.facts().status),
   ): (index: number) => ContinuedOutcome | undefined {
     return (index) => {
-      const request = queries[index]?.request;
-      const run = request ? this.parts.runs.of(uri, request) : undefined;
+      const run = this.parts.runs.of({ file, index });
 
       // A token of one etcd means nothing to another.
       return run && run.connection !== handle.number ? 'elsewhere' : run;

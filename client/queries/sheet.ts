@@ -185,8 +185,7 @@ export class Sheet {
     const { file, runs, marks, isWholeFile, handle, access } = this.parts;
     const { failure, total } = run;
     const isCancelled = failure?.code === 'cancelled';
-    const request = file.queries[index]?.request;
-    if (request && (total !== undefined || !isCancelled)) runs.put(file.uri, request, run);
+    if (total !== undefined || !isCancelled) runs.put({ file, index }, run);
     if (failure === undefined) return run;
     if (isCancelled) return 'endsRun';
 

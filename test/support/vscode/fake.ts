@@ -115,6 +115,7 @@ export const workspace = {
   onDidCloseTextDocument: event(),
   onDidGrantWorkspaceTrust: event(),
   onDidOpenTextDocument: event(),
+  onDidRenameFiles: event(),
   /** The document is `{ uri }`, or the given `{ content, language }`. */
   openTextDocument: vi.fn((from: vscode.Uri | { content: string }) =>
     Promise.resolve<object>('content' in from ? from : { uri: from }),

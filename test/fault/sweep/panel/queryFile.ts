@@ -33,7 +33,7 @@ export function openQueryFile(
       files: { current: (same) => Promise.resolve(same) },
       lists: new Lists(lsp, () => Promise.resolve(true)),
       runs: new LastRuns(),
-      documents: { open: () => Promise.resolve({ show }) },
+      documents: { open: () => Promise.resolve({ show }), clear: ignore },
       marks: { clear: ignore, mark: ignore },
       panel,
       progress: (_, work) => work({ token: CancellationToken.None, report: ignore }),

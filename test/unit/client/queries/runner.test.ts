@@ -7,14 +7,15 @@ import type { EditorQueryFile } from '#client/queries/place';
 import { QueryRunner } from '#client/queries/runner';
 import { MAX_ROWS } from '#client/queries/resultText';
 import type { Shown } from '#client/common/notices';
-import { refused } from '#client/lsp/failure';
+import { seededRandom } from '#common/collections/seededRandom';
+import { cancelledFailure, refused } from '#client/lsp/failure';
 import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListEvent, ListParams } from '#protocol/model';
 import { FailureError } from '#protocol/messages/errors';
 import { untilCancelled } from '../panel/setup';
 import { connected, FakeSource, query, total } from '../support';
-import { done, fileOf, ListingServer, request, row, uri } from './support';
+import { alone, done, fileOf, ListingServer, request, row, uri } from './support';
 import { exactLane, servedPlan } from '#test/costPlans';
 
 type Answer = ConstructorParameters<typeof ListingServer>[0];
@@ -47,13 +48,14 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
   );
   const ask = vi.fn(() => Promise.resolve(undefined));
   const connection = { name: 'prod', number: 7, source: connected.source };
-  const ensureOpen = vi.fn((source: SourceId) =>
+  const ensureOpen = vi.fn((source: SourceId, _token?: Shown['token']) =>
     Promise.resolve(Object.assign(connection, { source })),
   );
+  const isOpen = vi.fn(() => false);
   const current = vi.fn((file: EditorQueryFile) => Promise.resolve(file));
   const runner = new QueryRunner({
     files: { current },
-    contexts: new NamedContexts({ ensureOpen }),
+    contexts: new NamedContexts({ ensureOpen, isOpen }),
     access: {
       facts: () => ({
         status: { ...status, ...connection, connectionNumber: connection.number },
@@ -66,6 +68,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     lists: new Lists(server, () => Promise.resolve(true)),
     runs,
     documents: {
+      clear: () => void pages.at(-1)?.push(''),
       open: (_, text) => {
         const shown = [text];
         pages.push(shown);
@@ -102,6 +105,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     connection,
     clock,
     ensureOpen,
+    isOpen,
   };
 }
 
@@ -124,8 +128,48 @@ describe('a query with --context', () => {
     }
     expect([given, server.lists]).toEqual([[], []]);
     for (const run of runs) await run();
-    expect(ensureOpen).toHaveBeenLastCalledWith({ kind: 'context', id: 'eks' });
+    expect(ensureOpen).toHaveBeenLastCalledWith({ kind: 'context', id: 'eks' }, expect.anything());
     expect([given.length, server.lists.length]).toEqual([1, 3]);
+  });
+
+  it.each([
+    ['all', true],
+    ['beside', true],
+    ['inPanel', false],
+  ] as const)('can be cancelled while %s connects; clears results: %s', async (how, clears) => {
+    const { runner, ensureOpen, progress, bar, pages, server } = setup();
+    const file = fileOf(named);
+    await runner.all(file);
+    ensureOpen.mockImplementation(async (_, token) => {
+      await new Promise((resolve) => token?.onCancellationRequested(resolve));
+      throw cancelledFailure('Stopped.');
+    });
+
+    const run = how === 'all' ? runner.all(file) : runner[how]({ file, index: 0 });
+    expect(progress.mock.lastCall?.[0]).toBe('connecting to "eks"');
+    expect(pages[0]?.at(-1) === '').toBe(clears);
+    bar.cancel();
+    await expect(run).rejects.toThrow('Stopped.');
+    expect(server.lists).toHaveLength(1);
+  });
+
+  it("keeps the file's older run from writing its results while it connects", async () => {
+    const { runner, ensureOpen, pages, server } = setup(untilCancelled);
+    const older = runner.all(fileOf(request()));
+    await expect.poll(() => server.lists).toHaveLength(1);
+    ensureOpen.mockRejectedValue(new Error('No answer.'));
+    await expect(runner.all(fileOf(named))).rejects.toThrow('No answer.');
+    await older;
+    expect(pages[0]?.at(-1)).toBe('');
+  });
+
+  it('keeps the last results if its context is open and it cannot run', async () => {
+    const { runner, isOpen, pages } = setup();
+    await runner.all(fileOf(named));
+    isOpen.mockReturnValue(true);
+    const file = fileOf({ ...named, follow: true }, { ...named, continueOf: 0 });
+    await expect(runner.beside({ file, index: 1 })).rejects.toThrow('before this query');
+    expect(pages[0]?.at(-1)).toContain('complete');
   });
 
   it('runs in the namespace of the context that it has just opened', async () => {
@@ -185,7 +229,7 @@ describe('a query in the panel', () => {
     await runner.inPanel({ file, index: 0 });
     expect(given[0]).toMatchObject({ query, follow: false });
     given[0]?.onEnd({ total: { ...total, continue: 'eyJ2' } });
-    expect(runs.of(uri, request())).toMatchObject({
+    expect(runs.of(alone(request()))).toMatchObject({
       at: 42,
       connectionName: 'prod',
       total: { continue: 'eyJ2' },
@@ -226,6 +270,49 @@ describe('a query in the panel', () => {
   });
 });
 
+it.each([1, 2, 3])(
+  'gives each page its own token while the file is edited (seed %i)',
+  async (seed) => {
+    const below = seededRandom(seed);
+    const { runner, given } = setup();
+
+    // Pages are numbered from 1, and 0 is an unrelated query. Only the first page is ever edited.
+    const lines = [0, 1, 2, 3, 4];
+    let limit = 2;
+    const ran = new Set<string>();
+    const requestOf = (page: number) => {
+      if (page === 0) return request({}, { resource: 'nodes' });
+      if (page === 1) return request({}, { limit: String(limit) });
+      return request({ continueOf: lines.indexOf(page - 1) });
+    };
+
+    for (let step = 0; step < 120; step++) {
+      const edit = below(12);
+      if (edit < 2) lines.splice(below(lines.length), 0, 0);
+      else if (edit < 4 && lines.includes(0)) lines.splice(lines.indexOf(0), 1);
+      else if (edit === 4) limit += 1;
+
+      const page = 1 + below(4);
+      const run = runner.inPanel({
+        file: fileOf(...lines.map(requestOf)),
+        index: lines.indexOf(page),
+      });
+      const tokenAfter = (number: number): string => (number === 0 ? '' : `${limit}/${number}`);
+      const mayRun = page === 1 || ran.has(tokenAfter(page - 1));
+      const sent = await run.then(
+        () => given.at(-1)?.query.continueToken,
+        () => 'refused',
+      );
+      expect(sent).toBe(mayRun ? tokenAfter(page - 1) : 'refused');
+      if (!mayRun) continue;
+
+      given.at(-1)?.onEnd({ total: { ...total, continue: tokenAfter(page) } });
+      ran.add(tokenAfter(page));
+    }
+    expect([...ran].some((token) => token.endsWith('/4'))).toBe(true);
+  },
+);
+
 describe('a query with results beside', () => {
   it('writes its rows and its receipt, and keeps it for the lens', async () => {
     const { runner, server, runs, pages, marks, progress } = setup();
@@ -239,7 +326,7 @@ describe('a query with results beside', () => {
     expect(page?.at(-1)).toMatch(
       /^### first · pods -l app=nginx limit 100 \(all pages\) · prod\n\nNAMESPACE.*\n\n2 rows · complete\n2 fetched/s,
     );
-    expect(runs.of(uri, request({ follow: true }))).toEqual({
+    expect(runs.of(alone(request({ follow: true })))).toEqual({
       at: 1042,
       connection: 7,
       connectionName: 'prod',
@@ -259,11 +346,11 @@ describe('a query with results beside', () => {
       const file = fileOf(request());
       await runner.beside({ file, index: 0 });
       expect(pages[0]?.at(-1)).toContain('\netcd does not answer.\n');
-      expect(runs.of(uri, request())).toMatchObject({ at: 1042, failure });
+      expect(runs.of(alone(request()))).toMatchObject({ at: 1042, failure });
       expect(marks.mark.mock.calls).toEqual([[{ file, index: 0 }, failure]]);
     }
-    expect(refusing.runs.of(uri, request())?.total).toBeUndefined();
-    expect(failing.runs.of(uri, request())?.total).toBe(total);
+    expect(refusing.runs.of(alone(request()))?.total).toBeUndefined();
+    expect(failing.runs.of(alone(request()))?.total).toBe(total);
   });
 
   it('opens nothing when it cannot be run', async () => {
@@ -288,7 +375,7 @@ describe('a query with results beside', () => {
       const newer = stop === 'newer' ? runner.beside({ file, index: 0 }) : undefined;
       await Promise.all([first, newer]);
       expect(marks.mark).not.toHaveBeenCalled();
-      const stopped = runs.of(uri, request())?.failure?.code;
+      const stopped = runs.of(alone(request()))?.failure?.code;
       expect(stopped).toBe(stop === 'newer' ? undefined : 'cancelled');
       // Late output of the older run must not overwrite the newer run.
       expect(pages[0]?.at(-1)?.includes('Stopped.')).toBe(stop !== 'newer');
@@ -309,7 +396,7 @@ describe('all queries of a file', () => {
       withToken(continueToken === '' ? 'one' : 'two'),
     );
     // The token of an earlier run must not be used.
-    runs.put(uri, request(), { at: 1, connection: 7, total: { ...total, continue: 'old' } });
+    runs.put(alone(request()), { at: 1, connection: 7, total: { ...total, continue: 'old' } });
     await runner.all(file);
     expect(server.lists.map(({ query: { continueToken } }) => continueToken)).toEqual(
       ['', 'one', 'two', ''], // prettier-ignore
@@ -339,7 +426,7 @@ describe('all queries of a file', () => {
     expect(marks.mark.mock.calls).toMatchObject([[{ index: 1 }, { code: 'badRequest' }]]);
     expect(pages[0]?.at(-1)).toContain('The connection changed');
     // The run keeps the connection that it started on, not the one at its end.
-    expect(runs.of(uri, request())?.connection).toBe(7);
+    expect(runs.of(alone(request()))?.connection).toBe(7);
   });
 
   it('stop if the connection changes between two of them', async () => {
@@ -537,7 +624,7 @@ describe('all queries of a file', () => {
       { row: 1, explains: { uri, version: file.version, index: 0 } },
       ...[2, 5, 8, 11].map((line, i) => ({ row: 7 + i, shows: { uri, line } })),
     ]);
-    expect(runs.of(uri, request())?.etcdCost).toEqual(etcdCost);
+    expect(runs.of(alone(request()))?.etcdCost).toEqual(etcdCost);
     expect(server.lists).toMatchObject([{ cells: true }, { cells: true }]);
     await runner.beside({ file, index: 0 });
     expect(pages[1]?.at(-1)).toMatch(/^### first/);

@@ -32,6 +32,9 @@ export function fileOf(...requests: readonly (FileRequest | null)[]): EditorQuer
   return { uri, version: 1, queries };
 }
 
+/** The only query of its file. */
+export const alone = (only: FileRequest) => ({ file: fileOf(only), index: 0 });
+
 export const row = (name: string, namespace = 'web') => ({
   key: '2f',
   namespace,

@@ -5,7 +5,7 @@ import { receiptText } from '#client/queries/receiptText';
 import { MAX_ROWS, resultsText } from '#client/queries/resultText';
 import type { TotalEntry } from '#protocol/model';
 import { query, total } from '../support';
-import { done, request, row, uri } from './support';
+import { alone, done, fileOf, request, row, uri } from './support';
 import { exactLane, servedPlan } from '#test/costPlans';
 
 const at = new Date(2026, 10, 30, 11, 42, 7).getTime();
@@ -71,17 +71,19 @@ describe('receiptText', () => {
 });
 
 describe('LastRuns', () => {
+  const inFile = (uri: string) => ({ file: { ...fileOf(request()), uri }, index: 0 });
+
   it('keys a run by its file and its request', () => {
     const runs = new LastRuns();
     const changed: string[] = [];
     runs.changed.on((each) => changed.push(each));
     expect(runs.has(uri)).toBe(false);
-    runs.put(uri, request(), { at, connection: 7, total });
+    runs.put(alone(request()), { at, connection: 7, total });
     expect([runs.has(uri), runs.has('file:///b')]).toEqual([true, false]);
     expect(changed).toEqual([uri]);
     // The order of the members does not matter.
     const { resource, ...rest } = request().query;
-    expect(runs.of(uri, { ...request(), query: { ...rest, resource } })).toEqual({
+    expect(runs.of(alone({ ...request(), query: { ...rest, resource } }))).toEqual({
       at,
       connection: 7,
       total,
@@ -93,22 +95,34 @@ describe('LastRuns', () => {
       request({ kubeconfig: 'other.yaml' }),
       request({}, { limit: '5' }),
     ]) {
-      expect(runs.of(uri, other)).toBeUndefined();
+      expect(runs.of(alone(other))).toBeUndefined();
     }
-    expect(runs.of('file:///b', request())).toBeUndefined();
+    expect(runs.of(inFile('file:///b'))).toBeUndefined();
+  });
+
+  it.each([
+    [uri, 'file:///a/r.etcdlist', 'file:///a/r.etcdlist'],
+    ['file:///a', 'file:///b', 'file:///b/q.etcdlist'],
+    ['file:///a/q', 'file:///a/r', uri],
+  ])('follows the rename of %s to %s', (from, to, now) => {
+    const runs = new LastRuns();
+    runs.put(inFile(uri), { at, connection: 7 });
+    runs.rename(from, to);
+    expect(runs.of(inFile(now))).toEqual({ at, connection: 7 });
+    expect(runs.has(uri)).toBe(now === uri);
   });
 
   it('drops the oldest run at the limit', () => {
     const runs = new LastRuns();
     const numbered = (limit: number) => request({}, { limit: String(limit) });
     for (let limit = 0; limit < MAX_RUNS; limit += 1) {
-      runs.put(uri, numbered(limit), { at, connection: 7 });
+      runs.put(alone(numbered(limit)), { at, connection: 7 });
     }
-    runs.put(uri, numbered(0), { at: 1, connection: 7 });
-    runs.put(uri, numbered(MAX_RUNS), { at, connection: 7 });
-    expect(runs.of(uri, numbered(0))).toEqual({ at: 1, connection: 7 });
-    expect(runs.of(uri, numbered(1))).toBeUndefined();
-    expect(runs.of(uri, numbered(2))).toEqual({ at, connection: 7 });
+    runs.put(alone(numbered(0)), { at: 1, connection: 7 });
+    runs.put(alone(numbered(MAX_RUNS)), { at, connection: 7 });
+    expect(runs.of(alone(numbered(0)))).toEqual({ at: 1, connection: 7 });
+    expect(runs.of(alone(numbered(1)))).toBeUndefined();
+    expect(runs.of(alone(numbered(2)))).toEqual({ at, connection: 7 });
   });
 });
 

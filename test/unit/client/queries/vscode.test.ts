@@ -12,7 +12,7 @@ import type { ConnectionStatus } from '#protocol/connections/status';
 import { openQueries } from '#selectors/language/openDocument';
 import { diagnostics, fire, Range, window, workspace } from '#test/vscode/fake';
 import { connected, FakeServer, total } from '../support';
-import { fileOf, request, uri } from './support';
+import { alone, fileOf, request, uri } from './support';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
 
@@ -57,6 +57,17 @@ describe('results', () => {
     expect(text()).toContain('earlier session');
     page.show('three');
     expect(text()).toContain('earlier session');
+  });
+
+  it('are emptied only if they are open', async () => {
+    const documents = new ResultDocuments(resultPages);
+    await documents.open(uri, 'one');
+    const [document] = window.showTextDocument.mock.calls[0] as [{ uri: never }];
+    documents.clear(uri);
+    expect(documents.provideTextDocumentContent(document.uri)).toBe('');
+    fire(workspace.onDidCloseTextDocument, document);
+    documents.clear(uri);
+    expect(documents.provideTextDocumentContent(document.uri)).toContain('earlier session');
   });
 
   it('are not opened again if they are already visible', async () => {
@@ -105,14 +116,14 @@ describe('receipts above queries', () => {
     lenses.onDidChangeCodeLenses(changed);
     expect(await lenses.provideCodeLenses(opened)).toEqual([]);
     expect(server.asked).toEqual([]);
-    runs.put(uri, request(), { at: Date.now(), connection: 7, total });
+    runs.put(alone(request()), { at: Date.now(), connection: 7, total });
     expect(changed).toHaveBeenCalledOnce();
     const [lens, ...others] = await lenses.provideCodeLenses(opened);
     expect(others).toEqual([]);
     expect(lens?.range).toMatchObject(new Range(4, 0, 4, 0));
     expect(lens?.command?.title).toMatch(/^2 keys in 1 etcd request · 1 row · /);
     const failure = { code: 'etcd', sentence: 'No $(alert).' } as const;
-    runs.put(uri, request(), { at: Date.now(), connection: 7, failure });
+    runs.put(alone(request()), { at: Date.now(), connection: 7, failure });
     const [failed] = await lenses.provideCodeLenses(opened);
     expect(failed?.command?.title).toMatch(/^Failed: No \$ \(alert\)\. · /);
     // Queries from another version of the document do not apply.

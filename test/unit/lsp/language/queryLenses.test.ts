@@ -152,15 +152,15 @@ it.each([
 ])('keeps the last run of %j once its CRD is known (namespaced: %s)', async (line, namespaced) => {
   const { worker } = inProcessWorker();
   const file = document(`${line}\n###\nkubectl get gadgets -n shop\n`);
-  const requests = async () => (await fileQueries(worker, file))!.queries.map((it) => it.request!);
+  const read = async () => ({ ...(await fileQueries(worker, file))!, uri: file.uri });
   const runs = new LastRuns();
   const run = { at: 1, connection: 1 };
-  const [before] = await requests();
-  runs.put(file.uri, before!, run);
+  const before = await read();
+  runs.put({ file: before, index: 0 }, run);
 
   const widgets = { group: 'example.com', plural: 'widgets', otherNames: ['widget', 'wd'] };
   worker.setCustomResources([{ ...widgets, namespaced, selectablePaths: [] }]);
-  const after = await requests();
-  expect(after[0]).not.toEqual(before);
-  expect(after.map((request) => runs.of(file.uri, request))).toEqual([run, undefined]);
+  const after = await read();
+  expect(after.queries[0]?.request).not.toEqual(before.queries[0]?.request);
+  expect([0, 1].map((index) => runs.of({ file: after, index }))).toEqual([run, undefined]);
 });
