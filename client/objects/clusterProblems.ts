@@ -1,21 +1,12 @@
 /** "Check selectors in cluster". Its problems stay until the next check, or until the connection ends. */
-import {
-  commands,
-  Diagnostic,
-  DiagnosticSeverity,
-  languages,
-  Location,
-  Range,
-  Uri,
-  window,
-} from 'vscode';
+import { commands, Diagnostic, DiagnosticSeverity, languages, Location, Range, Uri } from 'vscode';
 import { groupBy } from '#common/collections/groupBy';
 import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import { isStillOpen, takeHandle, type ConnectionHandle } from '#protocol/messages/handle';
 import type { CheckedCluster, StoredProblem } from '#protocol/queries/check';
-import { confirmed, showInformation, showWarning } from '../common/notices';
+import { askText, confirmed, showInformation, showProgress, showWarning } from '../common/notices';
 import { pickGap, SHOW_GAPS } from '../language/pickGap';
 import { withRuleLink } from '../language/ruleLink';
 import { refused } from '../lsp/failure';
@@ -23,7 +14,8 @@ import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import type { ObjectDocuments } from './objectDocuments';
 
-const ALL = 'All namespaces';
+/** A namespace's name, or nothing. */
+const NAMESPACE = /^(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?)?$/;
 
 export class ClusterProblems {
   private readonly problems = languages.createDiagnosticCollection('etcd LIST cluster');
@@ -48,7 +40,12 @@ export class ClusterProblems {
 
     const damage = status.state === 'connected' ? status.damage : undefined;
     const ask = (isConfirmed: boolean) =>
-      this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed, handle });
+      showProgress('etcd LIST: checking selectors in the cluster', ({ token }) =>
+        this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed, handle }, token),
+      );
+
+    // The last problems must not pass for those of a check that hangs or fails.
+    this.problems.clear();
     let result = await ask(false);
     if ('toRead' in result) {
       const question = `Read all namespaces? They have ${thousands(result.toRead)} objects.`;
@@ -83,14 +80,22 @@ export class ClusterProblems {
     this.problems.dispose();
   }
 
-  /** Empty for all. The user of a context may have rights only in its namespace. */
+  /** Empty for all. The user of a context may have rights only in one namespace, which it need not name. */
   private async chooseNamespace(): Promise<string | undefined> {
     const { status } = this.store;
-    if (status.state !== 'connected' || status.contextNamespace === undefined) return '';
+    if (status.state !== 'connected' || status.source.kind !== 'context') return '';
 
-    const title = 'Check selectors in cluster';
-    const choice = await window.showQuickPick([status.contextNamespace, ALL], { title });
-    return choice === ALL ? '' : choice;
+    const typed = await askText({
+      title: 'Check selectors in cluster',
+      prompt: 'Enter a namespace, or nothing to check all.',
+      value: status.contextNamespace ?? '',
+      placeHolder: 'All namespaces',
+      problem: (text) =>
+        NAMESPACE.test(text.trim())
+          ? undefined
+          : 'Enter one namespace: up to 63 lowercase letters, digits and hyphens.',
+    });
+    return typed?.trim();
   }
 }
 

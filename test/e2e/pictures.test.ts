@@ -410,6 +410,8 @@ describeVSCode([newestVSCode], withCluster, (workbench) => {
     await page.locator('.view-line', { hasText: 'last-applied-configuration' }).waitFor();
 
     await code.palette('etcd LIST: Check selectors in cluster');
+    await page.getByText('Enter a namespace').waitFor();
+    await page.keyboard.press('Enter');
     await saidOnce(code, /Found 1 problem in 2 stored objects/);
     const problem = page.locator('.markers-panel .monaco-list-row', { hasText: /selects no Pod/ });
     await code.screenshot('cluster problems');

@@ -17,18 +17,22 @@ const CHECKED = {
   notes: ['Not checked: a kind', 'Read 9 objects.'],
 };
 
-function setup({ isLarge = false, contextNamespace = undefined as string | undefined } = {}) {
+function setup({
+  isLarge = false,
+  kind = 'etcd',
+  contextNamespace = undefined as string | undefined,
+} = {}) {
   const requests: unknown[] = [];
-  const request = (_: string, params: { isConfirmed: boolean }) => {
+  const request = vi.fn((_: string, params: { isConfirmed: boolean }, _token?: unknown) => {
     requests.push(params);
     return Promise.resolve(isLarge && !params.isConfirmed ? { toRead: 12_000 } : CHECKED);
-  };
-  const status = { state: 'connected', connectionNumber: 1, contextNamespace };
+  });
+  const status = { state: 'connected', connectionNumber: 1, source: { kind }, contextNamespace };
   const changed = new Emitter<void>();
   const store = { status, changed } as unknown as StatusStore;
   const objects = { rereadNamed: vi.fn() };
   const problems = new ClusterProblems({ request } as unknown as LspCaller, store, objects);
-  return { problems, requests, status, changed, objects };
+  return { problems, request, requests, status, changed, objects };
 }
 
 it('ends with one line, and keeps the problems until another cluster is connected', async () => {
@@ -75,16 +79,32 @@ it.each([
 });
 
 it.each([
-  ['shop', ['shop']],
-  ['All namespaces', ['']],
-  [undefined, []],
-])("offers the context's namespace, and follows the choice %s", async (choice, namespaces) => {
-  window.showQuickPick.mockResolvedValue(choice);
-  const { problems, requests } = setup({ contextNamespace: 'shop' });
+  ['shop', 'shop', ['shop']],
+  ['shop', '', ['']],
+  [undefined, ' team-a ', ['team-a']],
+  ['shop', undefined, []],
+])("offers the context's namespace %s, and follows the answer %j", async (own, typed, checked) => {
+  window.showInputBox.mockResolvedValue(typed);
+  const { problems, requests } = setup({ kind: 'context', contextNamespace: own });
   await problems.check();
-  expect(requests).toMatchObject(
-    namespaces.map((namespace) => ({ namespace, isConfirmed: false })),
+  expect(requests).toMatchObject(checked.map((namespace) => ({ namespace, isConfirmed: false })));
+
+  const [box] = window.showInputBox.mock.calls[0] ?? [];
+  expect(box?.value).toBe(own ?? '');
+  const refusedTexts = ['', 'a', ' a-1 ', 'a,b', 'a/b'].filter((text) =>
+    box?.validateInput?.(text),
   );
+  expect(refusedTexts).toEqual(['a,b', 'a/b']);
+});
+
+it('can be cancelled from its start, and keeps no problems of the last check', async () => {
+  const { problems, request } = setup();
+  await problems.check();
+  request.mockRejectedValue(new Error('No answer.'));
+  await expect(problems.check()).rejects.toThrow('No answer.');
+  expect(window.withProgress.mock.lastCall?.[0]).toMatchObject({ cancellable: true });
+  expect(request.mock.lastCall?.[2]).toHaveProperty('onCancellationRequested');
+  expect(diagnostics.size).toBe(0);
 });
 
 it('keeps its handle, shows nothing and says so if the connection changes', async () => {
