@@ -16,6 +16,8 @@ export interface RankedFigure {
   readonly text: string;
   /** Undefined for an either-or and for a wide range, which cannot be ranked. */
   readonly value: number | undefined;
+  /** The least that it can be. Absent for 0. */
+  readonly least?: number;
   /** The most that it can be. */
   readonly most: number;
 }
@@ -32,9 +34,13 @@ export function rankedFigure(lane: Lane | undefined, name: FigureName): RankedFi
   return {
     text: alternatives(figures),
     value: isCertain ? Math.round(first.likely) : undefined,
+    least: Math.min(...figures.map(({ low }) => low)),
     most: Math.max(...figures.map(({ high }) => high)),
   };
 }
+
+/** What a figure counts as in a ranking: an uncertain one with its lowest number. */
+export const rankingValue = ({ value, least = 0 }: RankedFigure): number => value ?? least;
 
 const versionCasesOf = (lane: Lane | undefined): readonly LaneCase[] =>
   lane?.is === 'eitherOr' && lane.on === 'version' ? lane.cases : [];

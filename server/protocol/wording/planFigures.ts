@@ -39,7 +39,10 @@ export function amountOf(amount: Amount, { one, many }: Noun): string {
 /** `0 or 12,700`. More than two values would not fit an arrow, so they become a range. */
 export function alternatives(amounts: readonly Amount[]): string {
   const texts = [...new Set(amounts.map(amountText))];
-  return texts.length <= 2 ? texts.join(' or ') : rangeOver(amounts);
+  const whole = rangeOver(amounts);
+
+  // A range that includes the other value says all.
+  return texts.length > 2 || texts.includes(whole) ? whole : texts.join(' or ');
 }
 
 export function rangeOver(amounts: readonly Amount[]): string {

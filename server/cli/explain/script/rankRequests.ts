@@ -1,8 +1,13 @@
-/** Ranks the requests of a script by what one pass costs. A bound never ranks among known figures. */
+/** Ranks the requests of a script by what one pass costs. An uncertain figure ranks by its lowest number. */
 import type { Figure } from '#common/text/estimatedFigure';
 import { thousands } from '#common/text/numbers';
 import { servedByOf, type ServedBy } from '#protocol/costs/costPlan';
-import { laneOn, rankedFigure, type RankedFigure } from '#protocol/costs/rankedFigure';
+import {
+  laneOn,
+  rankedFigure,
+  rankingValue,
+  type RankedFigure,
+} from '#protocol/costs/rankedFigure';
 import { findBasis } from '#explain/answer/basis';
 import { yourServer } from '#explain/answer/yourLane';
 import { estimateCost } from '#explain/cost/estimateCost';
@@ -153,6 +158,7 @@ function rankOf(ranked: RankedRequest): number[] {
     mayReadKeys(ranked),
     figure?.most !== 0,
     figure !== undefined,
+    figure ? rankingValue(figure) : 0,
     figure?.value !== undefined,
     figure?.value ?? figure?.most ?? 0,
     servedBy === 'etcd',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders } from '#protocol/costs/queryLeaders';
-import type { CostPlan, Lane, UnknownLane } from '#protocol/costs/costPlan';
+import { toFigure, type CostPlan, type Lane, type UnknownLane } from '#protocol/costs/costPlan';
 import { exactLane } from '#test/costPlans';
 
 const SERVER = 'Kubernetes 1.34.3 (from etcd)';
@@ -172,6 +172,58 @@ it('ranks the known keys, and names an either-or beside them only if it could le
     '  Could lead: line 2, pods, 0 or 900',
   ]);
   expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
+});
+
+type Scans = number | ReturnType<typeof around>;
+
+function scansEither(...scans: Scans[]): Partial<CostPlan> {
+  const cases = scans.map((scanned, index) => ({
+    hasSnapshot: index === 0,
+    lane: {
+      is: 'about',
+      work: { servedBy: 'cache', keys: toFigure(0), scanned: toFigure(scanned) },
+    } as const,
+  }));
+  return onServer({ is: 'eitherOr', on: 'recentWrite', cases });
+}
+
+const PODS_LEAD = 'Most scanned: line 2, pods, 4,996 or 1,999';
+const PODS_COULD = '  Could lead: line 2, pods, 4,996 or 1,999';
+const NOT_CERTAIN = ['Most scanned: not certain', PODS_COULD, '  So could line 3'];
+
+it.each<[Scans[], string[]]>([
+  [[12], [PODS_LEAD]],
+  [[0, 1998], [PODS_LEAD]],
+  [[0, 1999], NOT_CERTAIN],
+  [[around(1500)], NOT_CERTAIN],
+  [[1999], ['Most scanned: line 3, configmaps, 1,999', PODS_COULD]],
+  [[5000], ['Most scanned: line 3, configmaps, 5,000']],
+])('ranks an either-or by its lowest figure, against %j', (scans, lines) => {
+  const queries = [
+    row(2, 'pods', scansEither(4996, 1999)),
+    row(3, 'configmaps', scansEither(...scans)),
+  ];
+  expect(leaders(...queries).slice(1, -1)).toEqual(lines);
+});
+
+it.each([
+  [1999, '1,999 to 4,996'],
+  [0, '1,999 to 4,996 or 0'],
+])('names %i beside a range only if it is outside', (other, text) => {
+  const wide = { likely: 1999, low: 1999, high: 4996 };
+  expect(queryCostTable([row(2, 'pods', scansEither(wide, other))])[1]).toContain(`  ${text}  `);
+});
+
+it.each([
+  [['probe', 'probe'], ', as probed just now'],
+  [['probe', 'replies'], ''],
+  [['probe', 'defaults', 'replies'], ', partly with default settings'],
+] as const)('heads figures that rest on %j with at most one basis', (bases, text) => {
+  const lane = exactLane({ keys: 1 });
+  const queries = bases.map((settings) =>
+    row(1, 'pods', { yours: { server: SERVER, settings, lane } }),
+  );
+  expect(leaders(...queries)[0]).toBe(`For ${SERVER}${text}:`);
 });
 
 it('does not rank a range that is wider than a factor of two', () => {
