@@ -15,9 +15,15 @@ const PROBES = ['readinessProbe', 'livenessProbe'].flatMap((probe) =>
   ['httpGet', 'tcpSocket', 'grpc'].map((action) => `${probe}.${action}.port`),
 );
 
-type PortSummary = Pick<DocumentObject, 'podPorts' | 'isHeadless' | 'isIdleHook'>;
+type PortSummary = Pick<DocumentObject, 'podPorts' | 'endpointPorts' | 'isHeadless' | 'isIdleHook'>;
 
 export function summarizePorts(tree: YamlTree, value: YamlValue, kind: string): PortSummary {
+  const used = summarizePodPorts(tree, value, kind);
+  if (kind !== 'ServiceMonitor') return used;
+  return { ...used, endpointPorts: new PortReader(tree).endpointPorts(value) };
+}
+
+function summarizePodPorts(tree: YamlTree, value: YamlValue, kind: string): PortSummary {
   const reader = new PortReader(tree);
   const podPorts = reader.ports(value, kind);
   if (podPorts === undefined || podPorts.length > MAX_PORTS || !reader.isCertain) return {};
@@ -67,6 +73,17 @@ class PortReader {
           ({ target }) => /^\d+$/.test(target),
         ),
       ]);
+  }
+
+  /** A relabeling cannot bring back a port that no Service has, so every endpoint counts. */
+  endpointPorts(monitor: YamlValue): NonNullable<PortSummary['endpointPorts']> {
+    const endpoints = this.items(monitor, 'spec.endpoints').slice(0, MAX_PORTS);
+    const ports = endpoints.flatMap((endpoint) => {
+      const name = this.text(endpoint, 'port');
+      const span = this.field(endpoint, 'port')?.span;
+      return span && name !== '' && PORT.test(name) ? { name, span } : [];
+    });
+    return this.isCertain ? ports : [];
   }
 
   /** Whether a relabeling may drop the targets of one Service, merge them, or send them elsewhere. */

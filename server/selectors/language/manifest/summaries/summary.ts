@@ -150,6 +150,8 @@ export interface DocumentObject {
   readonly ports?: readonly string[];
   /** The ports that a workload declares, or a Service or ServiceMonitor uses. Absent if unknown. */
   readonly podPorts?: readonly Port[] | undefined;
+  /** The endpoints of a ServiceMonitor that name one port. A pattern or a `targetPort` does not. */
+  readonly endpointPorts?: readonly { readonly name: string; readonly span: Span }[];
   readonly isHeadless?: boolean;
   /** The workload that an autoscaler scales, and whether a metric is an average over its Pods. */
   readonly scales?:
