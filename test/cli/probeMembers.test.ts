@@ -40,7 +40,7 @@ async function startMembers() {
   for (const member of members) onTestFinished(() => member.stop());
   const endpoints = members.map(({ endpoint }) => endpoint).join(',');
   const probe = () => runCommand(['probe', `--endpoints=${endpoints}`, '--serializable']);
-  return { dir, members, proxies, identity, probe };
+  return { dir, members, proxies, identity, endpoints, probe };
 }
 
 const rowsOf = (table: string): string[][] =>
@@ -52,7 +52,7 @@ const countRevisions = (table: string): number => new Set(rowsOf(table).map((row
 
 describe.skipIf(isMissing)('probe', () => {
   it('fails for a member that was restored from an older snapshot', async () => {
-    const { dir, members, identity, probe } = await startMembers();
+    const { dir, members, identity, endpoints, probe } = await startMembers();
     const { writer, url } = members[0]!;
     await writer.put('/registry/a', '1');
     await saveSnapshot(url, join(dir, 'old.db'));
@@ -70,6 +70,11 @@ describe.skipIf(isMissing)('probe', () => {
     expect(stderr).toContain('warning: the members hold different data');
     // The member applied the first write twice.
     expect(stderr).toContain(`4 on ${members[2]!.endpoint}`);
+
+    for (const command of ['doctor', 'usage', 'overview']) {
+      const { stdout: report } = await runCommand([command, `--endpoints=${endpoints}`]);
+      expect(report, command).toMatch(/^(?:✕ t|T)he members hold different data/);
+    }
   });
 
   it('does not warn of a busy cluster, or of a member that lags', async () => {

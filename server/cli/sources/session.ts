@@ -13,7 +13,7 @@ import { compareEndpoints } from '#engine/sources/clusterMembers';
 import { openSource, type ContextAddress, type SourceAddress } from '#engine/sources/openSource';
 import type { EtcdAccess, Source } from '#engine/sources/source';
 import type { FeatureGates } from '#engine/store/interfaces';
-import { splitText } from '#protocol/connections/members';
+import { disagreementText } from '#protocol/connections/members';
 import { contextLabel } from '../args/contextFlags';
 import { connectionConfig, readFlagFile } from './connectionConfig';
 import { atOnce, warn, type Context } from '../context';
@@ -47,7 +47,8 @@ async function requireOneCluster(source: Source, { signal }: Context): Promise<v
   const reader = source.etcd?.reader;
   try {
     const split = reader && (await compareEndpoints(reader, reader.endpoints, signal));
-    if (split) throw failure(splitText(split));
+    const problem = disagreementText({ split });
+    if (problem) throw failure(problem);
   } catch (error) {
     source.close();
     throw error;

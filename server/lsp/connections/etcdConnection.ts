@@ -7,7 +7,7 @@ import type { Member } from '#engine/etcd/interfaces';
 import { compareEndpoints, listMembers, MEMBER_NOTE_MS } from '#engine/sources/clusterMembers';
 import { probeRangeStream, type RangeStreamProbe } from '#engine/etcd/probe';
 import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
-import { splitText } from '#protocol/connections/members';
+import { disagreementText } from '#protocol/connections/members';
 import type { ProbeCause, RangeStreamAnswer, Replacement } from '#protocol/connections/status';
 import type { EtcdSource } from '#engine/sources/etcdSource';
 import type { EtcdAccess } from '#engine/sources/source';
@@ -142,7 +142,8 @@ export class EtcdConnection extends OpenConnection {
     const answering = this.monitor.members.filter(({ problem }) => problem === '');
     const endpoints = answering.map(({ endpoint }) => endpoint);
     const split = await compareEndpoints(this.etcd.reader, endpoints, signal);
-    if (split) throw badRequest(asSentence(splitText(split)));
+    const problem = disagreementText({ split });
+    if (problem) throw badRequest(asSentence(problem));
   }
 
   /**

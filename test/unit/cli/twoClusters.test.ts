@@ -1,5 +1,7 @@
 /** With the endpoints of two clusters, no command and no editor answers from either. */
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { diagnosedCoverage } from '#protocol/connections/connections';
+import { disagreementText } from '#protocol/connections/members';
 import { etcdRefusals, startFakeEtcd, type Handlers } from '#test/etcd/fakeEtcd';
 import { deadEndpoint } from '#test/network/ports';
 import { runCommand } from '#test/processes/inProcess';
@@ -37,6 +39,65 @@ it.each(['get pods', 'history pods', 'resources', 'recover -n shop', 'lint --liv
 it('refuses two etcds that have the same IDs, but other revisions', async () => {
   const result = await run('get pods', await member(), await member({ revision: 8n }));
   expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining(SPLIT) as unknown });
+});
+
+it('doctor fails for two etcds that have the same IDs, but other revisions', async () => {
+  const { code, stdout } = await run('doctor', await member(), await member({ revision: 8n }));
+  expect([code, stdout]).toEqual([1, expect.stringContaining(SPLIT)]);
+});
+
+describe('members of one cluster', () => {
+  const DIVERGED = 'members hold different data';
+  const listed = [1n, 2n, 3n].map((ID) => ({
+    ID,
+    name: '',
+    peerURLs: [],
+    clientURLs: [],
+    isLearner: false,
+  }));
+  const at = (memberId: bigint, revision: bigint, raftIndex = 20n) => {
+    const header = { ...OWN, memberId, revision };
+    const raft = { raftIndex, raftAppliedIndex: raftIndex };
+    const errors = ['memberID:1 alarm:NOSPACE'].filter(() => revision === 3n);
+    return member(header, {
+      status: () => ({ header, version: '3.6.4', leader: 1n, dbSize: 1000n, errors, ...raft }),
+      memberList: () => ({ members: listed }),
+    });
+  };
+
+  it.each([
+    ['probe', 1],
+    ['doctor', 1],
+    ['usage', 0],
+    ['usage -o csv', 0],
+    ['overview', 0],
+  ])('are named by %s if their data differs', async (words, exitCode) => {
+    const { code, stdout, stderr } = await run(words, await at(1n, 5n), await at(2n, 3n));
+    expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(DIVERGED)]);
+    expect(stdout).not.toContain('etcdctl');
+  });
+
+  it('are named in the editor, with the members that were not read', async () => {
+    const endpoints = [(await at(1n, 5n)).endpoint, (await at(2n, 4n)).endpoint];
+    const client = await server.start();
+    const found = await client.request('etcdList/diagnose', {
+      connection: { name: 'lab', endpoints },
+    });
+    expect(diagnosedCoverage(found)).toMatchObject({ read: 2, total: 3 });
+    expect(disagreementText(found.at(-1)?.comparison)).toContain(
+      `index 20, the revision is 5 on ${endpoints[0]}, 4 on ${endpoints[1]}`,
+    );
+  });
+
+  it.each<[string, () => Promise<{ endpoint: string }>]>([
+    ['agrees', () => at(2n, 5n)],
+    ['lags', () => at(2n, 4n, 19n)],
+    ['is down', async () => ({ endpoint: await deadEndpoint() })],
+  ])('are not named by doctor if the second %s', async (_title, second) => {
+    expect((await run('doctor', await at(1n, 5n), await second())).stdout).not.toContain(
+      'different',
+    );
+  });
 });
 
 it('probe prints both, and fails', async () => {

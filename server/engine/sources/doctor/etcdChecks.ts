@@ -20,7 +20,7 @@ import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
 import { findEmptyRoot } from '#engine/lists/targets/storedKeys';
 import { hasAlarm, type ClusterMember } from '#protocol/reports/etcdUsage';
 import { parseAlarms } from '../usage/alarms';
-import type { CheckName, DiagnosedConnection, DoctorFinding } from './model';
+import type { CheckName, DiagnosedConnection, DoctorFinding, OwnConfig } from './model';
 
 type Findings = Map<CheckName, DoctorFinding>;
 
@@ -30,6 +30,8 @@ export interface EtcdFindings {
   readonly members: readonly ClusterMember[];
   /** In hex; undefined without a status. */
   readonly clusterId?: string;
+  /** The settings with which the member gave its status. */
+  readonly statusConfig?: OwnConfig;
 }
 
 const QUORUM_FIX = `The cluster has lost its quorum, or this member is cut off: ${CHECK_QUORUM}.`;
@@ -44,15 +46,16 @@ export async function checkEtcd(
 ): Promise<EtcdFindings> {
   const readers: EtcdReader[] = [];
   let lacksLeader = false;
+  const { tls, auth } = subject;
+  const configOf = (withUser: boolean): OwnConfig => ({
+    endpoints: [endpoint],
+    ...(tls && { tls }),
+    ...(withUser && auth && { auth }),
+    // The other checks can then still be made.
+    ...(lacksLeader && { serializable: true }),
+  });
   const open = (withUser: boolean): EtcdReader => {
-    const { tls, auth } = subject;
-    const reader = subject.open({
-      endpoints: [endpoint],
-      ...(tls && { tls }),
-      ...(withUser && auth && { auth }),
-      // The other checks can then still be made.
-      ...(lacksLeader && { serializable: true }),
-    });
+    const reader = subject.open(configOf(withUser));
     readers.push(reader);
     return reader;
   };
@@ -82,7 +85,8 @@ export async function checkEtcd(
     if (known instanceof Error) return { findings, members: [] };
 
     const clusterId = (known.clusterId ?? 0n).toString(16);
-    return { findings, members: await findMembers(allowed, known, signal), clusterId };
+    const members = await findMembers(allowed, known, signal);
+    return { findings, members, clusterId, statusConfig: configOf(status instanceof Error) };
   } finally {
     for (const reader of readers) reader.close();
   }
