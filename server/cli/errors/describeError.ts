@@ -24,7 +24,7 @@ import { noSourceText } from '../sources/noSourceText';
 import { FLAG_REMEDIES, flagRemedies } from './remedies';
 import { refusalAdvice, SELECTOR_FLAGS } from '#selectors/language/selectors/selectorAdvice';
 import { sameSourceCommand } from '../sources/sameSourceCommand';
-import { continueCommand } from '../terminal/shell';
+import { continueCommand, type Invocation } from '../terminal/shell';
 import { whyUnwritable } from '../files/unwritableFile';
 
 interface ErrorDescription {
@@ -32,8 +32,6 @@ interface ErrorDescription {
   readonly text: string;
   readonly exitCode: ExitCode;
 }
-
-type ContinueHint = (token: string) => string;
 
 /** The text and exit code for any error. With `context`, the commands that it advises have the user's source. */
 export function describeError(thrown: unknown, context?: Context): ErrorDescription {
@@ -50,12 +48,11 @@ export function describeError(thrown: unknown, context?: Context): ErrorDescript
   const exitCode = chooseExitCode(error, failure.code);
   if (exitCode === ExitCode.interrupted) return { text: 'interrupted', exitCode };
 
-  const risks = `may miss changes to the earlier pages${repeatsText(thrown)}`;
-  const advice =
-    context &&
-    ((token: string) =>
-      `to continue at the latest revision (${risks}): ${continueCommand(context.invocation, token)}`);
-  return { text: terminalText(error, failure, advice) ?? text, exitCode };
+  const isExpired = failure.code === 'expired' || failure.code === 'expiredWithContinue';
+  const own = isExpired
+    ? expiredText(thrown, failure, context?.invocation)
+    : terminalText(error, failure);
+  return { text: own ?? text, exitCode };
 }
 
 const EXIT_CODES: Partial<Record<FailureCode, ExitCode>> = {
@@ -78,17 +75,9 @@ function chooseExitCode(error: unknown, code: FailureCode): ExitCode {
 }
 
 /** Terminal-specific text: errors that need several lines, and file system errors. */
-function terminalText(
-  error: unknown,
-  failure: Failure,
-  hint: ContinueHint | undefined,
-): string | undefined {
+function terminalText(error: unknown, failure: Failure): string | undefined {
   if (error instanceof RequestError) return selectorText(error);
   if (isUnreadable(error)) return unreadableText(error, FLAG_REMEDIES.skipUnreadable);
-
-  if (failure.code === 'expired' || failure.code === 'expiredWithContinue') {
-    return expiredText(error, failure, hint);
-  }
 
   return failure.code === 'internal' ? systemErrorText(error) : undefined;
 }
@@ -109,20 +98,36 @@ function selectorText({ fault }: RequestError): string | undefined {
 }
 
 function expiredText(
-  error: unknown,
+  thrown: unknown,
   failure: Failure,
-  hint: ContinueHint | undefined,
+  invocation: Invocation | undefined,
 ): string | undefined {
   const { upstream, continueToken: token } = failure;
   if (upstream === undefined) return undefined;
 
   const gone = `410 Gone: ${upstream}`;
-  const held = isStoreError(error) ? heldRevisions(error.cause) : undefined;
-  if (token === undefined) {
-    return `${gone}\nthis revision is compacted: ${held ?? FLAG_REMEDIES.startAgain}`;
+  if (token !== undefined && invocation === undefined) return `${gone}\ncontinue token: ${token}`;
+
+  // Only `get` can go on from a token.
+  if (token !== undefined && invocation?.list !== undefined) {
+    const risks = `may miss changes to the earlier pages${repeatsText(thrown)}`;
+    const command = continueCommand(invocation, token);
+    return `${gone}\nto continue at the latest revision (${risks}): ${command}`;
   }
 
-  return `${gone}\n${hint?.(token) ?? `continue token: ${token}`}`;
+  const error = thrown instanceof ListFailedError ? thrown.cause : thrown;
+  const held = isStoreError(error) ? heldRevisions(error.cause) : undefined;
+  return `${gone}\nthis revision is compacted: ${held ?? startAgain(invocation)}`;
+}
+
+const OLD_REVISION_FLAG = /^--(?:revision|resource-version|continue)(?:=|$)/;
+
+/** How to read the current state. A command such as `usage` refuses the flags that name an older one. */
+function startAgain(invocation: Invocation | undefined): string {
+  if (invocation === undefined || invocation.list !== undefined) return FLAG_REMEDIES.startAgain;
+
+  const namesRevision = invocation.argv.some((word) => OLD_REVISION_FLAG.test(word));
+  return namesRevision ? FLAG_REMEDIES.startAgain : 'run the command again';
 }
 
 function systemErrorText(error: unknown): string | undefined {

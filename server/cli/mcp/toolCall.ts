@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { isBelow } from '#common/files/localPath';
-import { keepSlashes, shellWord } from '#common/shell/shellWord';
+import { keepSlashes, untrustedShellWord } from '#common/shell/shellWord';
 import type { McpPlan } from '../args/plan';
 import type { Context } from '../context';
 import { CliError, ExitCode, StoppedError, usageError } from '../exit';
@@ -77,7 +77,7 @@ export class ToolCall {
   /** The command's warnings and notes, and how the user can run it. */
   footer(): { readonly messages: readonly string[]; readonly command: string | undefined } {
     const words = ['etcd-list', ...(this.plan.isDemo ? ['demo', '--'] : []), ...(this.argv ?? [])];
-    const command = this.argv && keepSlashes(words.map(shellWord).join(' '));
+    const command = this.argv && keepSlashes(words.map(untrustedShellWord).join(' '));
 
     // A tool may run several commands, which get the same warning from an API server.
     return { messages: [...new Set(this.messages)], command };

@@ -1,5 +1,5 @@
 /** Commands that the user can paste. */
-import { keepSlashes, shellWord, untrustedShellWord } from '#common/shell/shellWord';
+import { keepSlashes, untrustedShellWord } from '#common/shell/shellWord';
 import { OWN_FILTERS } from '#common/text/listFilters';
 import { namespaceForToken } from '#engine/lists/namespaceField';
 import type { ListRequest } from '#engine/lists/request';
@@ -53,7 +53,7 @@ function inNamespace(argv: readonly string[], namespace: string): string[] {
 
 /** The command line that continues this invocation's list at `token`. */
 export function continueCommand(invocation: Invocation, token: string): string {
-  const { program, list, usesPlainText = false } = invocation;
+  const { list, usesPlainText = false } = invocation;
   const namespace = list && namespaceForToken(list, token);
   const argv = namespace === undefined ? invocation.argv : inNamespace(invocation.argv, namespace);
   const kept: string[] = [];
@@ -74,6 +74,5 @@ export function continueCommand(invocation: Invocation, token: string): string {
     }
   }
 
-  const words = [program, ...kept.map(shellWord), untrustedShellWord(`--continue=${token}`)];
-  return keepSlashes(words.join(' '));
+  return commandLine([...kept, `--continue=${token}`], invocation);
 }

@@ -158,6 +158,15 @@ describe('the totals of a command that failed', () => {
     expect([rest.code, rest.printed]).toEqual([0, 'pod/c\npod/d\npod/e\n']);
   });
 
+  it('are followed by a command with that token only if it takes one', async () => {
+    const text = 'etcdserver: mvcc: required revision has been compacted';
+    failAfter(1, refusal(status.OUT_OF_RANGE, text));
+    expect((await run(pages)).said).toMatch(/latest revision .*: etcd-list get pods .*--continue=/);
+
+    failAfter(0, refusal(status.OUT_OF_RANGE, text));
+    expect((await run([...pages, '--revision=2'])).said).toContain('leave out --revision');
+  });
+
   it('report that the terminal closed', async () => {
     const stop = new AbortController();
     onCall = (call) => {
