@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shell/shellWord';
+import { requestNotices } from '#engine/lists/notices';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
@@ -235,6 +236,7 @@ describe('surprises', () => {
     const selectors = { labelSelector: 'a=b', fieldSelector: 'status.phase!=Failed' };
     const version = { resourceVersion: '', resourceVersionMatch: '' };
     const list = { resource: 'pods', ...selectors, ...version, limit: 500n, toEnd: true };
+    expect(requestNotices(list, false)).toEqual([]);
     expect(listSurprises(list, ['-l', 'a=b', '--limit=5'])).toEqual([]);
   });
 });

@@ -21,7 +21,7 @@ it('notes a few large objects on the first page and on all later ones, but not o
 
   const { total } = await listOnAnySource(client, asked);
   expect(notices()).toEqual([
-    'Note: 1 of 6 objects holds 1.1 MB of 1.1 MB. The largest is run-0 (1.1 MB), mostly data.log.',
+    '1 of 6 objects holds 1.1 MB of 1.1 MB. The largest is run-0 (1.1 MB), mostly data.log.',
   ]);
 
   const position = { continueToken: total.continue, listId: 'list', rows: 6 };
@@ -29,5 +29,5 @@ it('notes a few large objects on the first page and on all later ones, but not o
   expect(notices()).toEqual([]);
 
   await listOnAnySource(client, asked, { position, follow: true });
-  expect(notices()).toEqual([expect.stringMatching(/^Note: on the later pages, 1 of 6 .* run-6 /)]);
+  expect(notices()).toEqual([expect.stringMatching(/^On the later pages, 1 of 6 .* run-6 /)]);
 });
