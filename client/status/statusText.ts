@@ -254,7 +254,7 @@ function snapshotSentences({ damage = '', noChecksum = '', writeTime }: Connecte
 }
 
 function notReadySentence(checks: readonly string[]): string {
-  return `The API server was not ready at the last refresh. These checks of /readyz failed: ${checks.join(', ')}.`;
+  return `The API server is not ready. These checks of /readyz failed: ${checks.join(', ')}. Retrying in the background.`;
 }
 
 function outageSentence({ since, cause }: Outage): string {

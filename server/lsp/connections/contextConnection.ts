@@ -38,7 +38,7 @@ import {
 import { OpenConnection, type ConnectionParts, type ConnectionHealth } from './openConnection';
 import { ReadTurns } from './readTurns';
 
-/** The delay between attempts to reach a server that is down. */
+/** The delay between checks of a server that is down or not ready. */
 const RETRY_MS = 10_000;
 const SCRAPE_KEPT_MS = 30_000;
 /** A ranking of lists can do without the metrics, so it waits for them only this long. */
@@ -71,6 +71,7 @@ export class ContextConnection extends OpenConnection {
   private wasStarting = false;
   private probed: Pick<ConnectionHealth, 'probedAt' | 'probeCause'> = { probedAt: 0 };
   private retryTimer: NodeJS.Timeout | undefined;
+  private readinessTimer: NodeJS.Timeout | undefined;
 
   constructor(
     parts: ConnectionParts<ApiServerSource>,
@@ -126,11 +127,17 @@ export class ContextConnection extends OpenConnection {
     await Promise.all([reading, cause === 'refresh' && this.readReadiness(signal)]);
   }
 
-  /** An API server still shows its version when it has lost its etcd. */
+  /** An API server still shows its version when it has lost its etcd. Asks again until it is ready. */
   private async readReadiness(signal: AbortSignal): Promise<void> {
     if (this.outage !== undefined) return;
 
     this.notReady = await readFailedChecks(this.server.automatic().getter(signal));
+    clearTimeout(this.readinessTimer);
+    if (this.notReady.length > 0) {
+      const askAgain = (): void => void this.readReadiness(this.closed);
+      this.readinessTimer = setTimeout(askAgain, RETRY_MS).unref();
+    }
+
     this.onChange();
   }
 
@@ -174,6 +181,7 @@ export class ContextConnection extends OpenConnection {
 
   override close(): void {
     clearTimeout(this.retryTimer);
+    clearTimeout(this.readinessTimer);
     super.close();
   }
 

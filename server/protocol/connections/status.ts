@@ -77,7 +77,7 @@ export type ConnectionStatus =
       readonly rangeStreamEvidence?: string;
       /** Set while no endpoint answers. */
       readonly unreachable?: Outage;
-      /** The checks of an API server's `/readyz` that failed at the last Refresh, such as `etcd`. */
+      /** The checks of an API server's `/readyz` that have failed since a Refresh, such as `etcd`. */
       readonly notReady?: readonly string[];
       /** Grows whenever the names that were read from this connection become outdated. */
       readonly refreshes?: number;

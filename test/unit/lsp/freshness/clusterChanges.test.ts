@@ -209,6 +209,19 @@ describe('Refresh', () => {
     expect(await editor.refresh()).toMatchObject({ notReady: undefined });
   });
 
+  it('asks an API server that is not ready again, until it is', async () => {
+    const { cluster, editor } = await start(asContext);
+    const status = () => editor.client.request('etcdList/status', null);
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    cluster.isEtcdUp = false;
+    await editor.refresh();
+    cluster.isEtcdUp = true;
+    expect(await status()).toMatchObject({ notReady: ['etcd'] });
+    vi.advanceTimersByTime(10_000);
+    await expect.poll(status).not.toHaveProperty('notReady');
+  });
+
   it('lets a listed custom resource read its CRD again when a row is opened', async () => {
     const { cluster, source, editor } = await start(asDemo);
     cluster.kilns = { shortNames: [], fields: [] };
