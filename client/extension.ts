@@ -64,7 +64,7 @@ export function activate(context: ExtensionContext): void {
   const core: CoreServices = { context, log, lsp, settings, secrets, connections, status };
 
   const hovers: TokenHovers = new TokenHovers(lsp, (text) => log.info(text));
-  const recent = new RecentTree(context.workspaceState);
+  const recent = new RecentTree(context.workspaceState, connections);
   const views = makeViews(core, recent);
   const services: Services = { ...core, ...views, history: recent.history };
 

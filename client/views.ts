@@ -83,7 +83,7 @@ function makeReports(core: CoreServices, { panel, objects, access }: ReportParts
     diagnoses: new ReportPages(
       extension,
       'diagnosis',
-      (name, tab) => new DoctorSession(name, connections, tab),
+      (source, tab) => new DoctorSession(source, connections, tab),
     ),
     audits: new AuditPages({ extension, lsp, connections, panel, access }),
   };

@@ -1,7 +1,9 @@
 /** The commands of `names.ts`, every one of them. */
 import { commands, window } from 'vscode';
+import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import type { Command } from '#protocol/names';
 import { showError, showWarning } from '../common/notices';
+import { reopenSnapshot } from '../common/reopenSnapshot';
 import { failureOfRequest } from '../lsp/failure';
 
 /** A handler's argument comes from keybindings and links: it may be anything. */
@@ -39,12 +41,17 @@ export function registerCommands(handlers: CommandHandlers, log: { show(): void 
 
 /** Shows one sentence with buttons that help. Shows nothing if the user cancelled. */
 export async function showFailure(error: unknown, log: { show(): void }): Promise<void> {
-  const { code, sentence } = failureOfRequest(error);
+  const { code, sentence, replacedSnapshot } = failureOfRequest(error);
   if (code === 'cancelled') return;
 
   if (code === 'untrusted') {
     const choice = await showWarning(sentence, manageTrust);
     if (choice === manageTrust) await commands.executeCommand('workbench.trust.manage');
+    return;
+  }
+
+  if (replacedSnapshot !== undefined) {
+    if (await showError(sentence, REOPEN_SNAPSHOT)) await reopenSnapshot(replacedSnapshot);
     return;
   }
 

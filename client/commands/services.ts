@@ -51,6 +51,5 @@ export interface Services extends CoreServices {
   readonly explorer: Pick<Explorer, 'handlers' | 'list'>;
   readonly usage: UsagePanels;
   readonly overviews: ReportPages<SourceId, OverviewPageReport>;
-  /** By the name of the connection. */
-  readonly diagnoses: ReportPages<string, DoctorReport>;
+  readonly diagnoses: ReportPages<SourceId, DoctorReport>;
 }

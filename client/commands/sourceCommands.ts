@@ -47,7 +47,7 @@ export class SourceCommands {
       [commands.diagnoseConnection]: async (row: unknown) => {
         connections.requireTrust();
         const source = await this.choose(row, 'Diagnose connection', ['etcd']);
-        if (source) await this.services.diagnoses.show(source.id);
+        if (source) await this.services.diagnoses.show(connections.formerNames.keep(source));
       },
       [commands.showOverview]: (row: unknown) => this.showOverview(row),
       [commands.showUsage]: (row: unknown) => this.showUsage(row),
@@ -147,7 +147,7 @@ export class SourceCommands {
     if (source) await this.services.usage.show(scope ? { ...source, scope } : source);
   }
 
-  /** The source of the row, the open one, or else the one that the user picks. */
+  /** The source for a page: that of the row, the open one, or else the one that the user picks. */
   private async openToRead(row: unknown, title: string): Promise<SourceId | undefined> {
     const { connections } = this.services;
     const { status } = this.services.status;
@@ -155,8 +155,10 @@ export class SourceCommands {
     const source =
       sourceIn(row) ??
       (status.state === 'connected' ? status.source : await chooseSource(title, all()));
-    if (source) await connections.ensureOpen(source);
-    return source;
+    if (!source) return undefined;
+
+    await connections.ensureOpen(source);
+    return connections.formerNames.keep(source);
   }
 
   private async listContext(row: unknown): Promise<void> {

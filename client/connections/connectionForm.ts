@@ -50,11 +50,8 @@ export interface FormPrompts {
 export interface ConnectionFormSetup {
   readonly lsp: LspCaller;
   readonly prompts: FormPrompts;
-  readonly settings: {
-    addConnection(connection: ConnectionSetting): Promise<void>;
-    /** Removes the connection if `next` is absent. */
-    changeConnection(name: string, next?: ConnectionSetting): Promise<void>;
-  };
+  readonly settings: { addConnection(connection: ConnectionSetting): Promise<void> };
+  readonly change: (before: ConnectionSetting, next: ConnectionSetting) => Promise<void>;
   readonly expand: (connection: ConnectionSetting) => ConnectionSetting;
   readonly names: () => readonly string[];
   readonly open: (connection: ConnectionSetting) => Promise<ConnectionStatus>;
@@ -116,7 +113,7 @@ export class ConnectionForm {
 
   /** Changes field after field; the settings change once it connects. */
   async edit(before: ConnectionSetting): Promise<ConnectionStatus> {
-    const { prompts, settings, saved } = this.setup;
+    const { prompts, change, saved } = this.setup;
     let connection = before;
     for (;;) {
       const field = await prompts.chooseField(connection);
@@ -127,7 +124,7 @@ export class ConnectionForm {
     }
 
     const result = await this.untilConnected(connection, false);
-    await settings.changeConnection(before.name, { ...result.connection, name: before.name });
+    await change(before, { ...result.connection, name: before.name });
     saved();
     return result.status;
   }
@@ -287,12 +284,12 @@ export class ConnectionForm {
   ): Promise<ConnectionSetting | undefined> {
     let tls = connection.tls ?? {};
     for (const field of fields) {
-      // kubeadm and others name both files alike.
-      const beside = field === 'key' ? (tls.cert ?? '').replace(/\.(?:crt|cert)$/, '.key') : '';
-
-      // Nothing is wrong yet with a key that we only suggest.
-      const problem = field === 'key' && tls.key === undefined ? '' : why;
-      const path = await this.setup.prompts.file(field, tls[field] ?? beside, problem);
+      // The old key and its problem belong to the old certificate.
+      const isOtherCertificate = tls.cert !== connection.tls?.cert;
+      const needsNewKey = field === 'key' && (isOtherCertificate || tls.key === undefined);
+      const path = needsNewKey
+        ? await this.setup.prompts.file(field, keyBeside(tls.cert), '')
+        : await this.setup.prompts.file(field, tls[field] ?? '', why);
       if (path === undefined) return undefined;
 
       tls = withMember(tls, field, path.trim());
@@ -319,6 +316,9 @@ export class ConnectionForm {
     saved();
   }
 }
+
+/** Guesses the path of a certificate's key: kubeadm and others name both files alike. */
+const keyBeside = (certificate = ''): string => certificate.replace(/\.(?:crt|cert)$/, '.key');
 
 /** Copies an object with one member set to the text. An empty text removes the member. */
 function withMember<T extends object>(from: T, name: string & keyof T, text: string): T {

@@ -55,6 +55,8 @@ export interface Prompts extends FormPrompts {
 export interface ConnectionsSetup extends KubeContextsSetup {
   readonly settings: {
     setContextName(context: string, name: string | undefined): Promise<void>;
+    /** Removes the connection if `next` is absent. */
+    changeConnection(name: string, next?: ConnectionSetting): Promise<void>;
   } & KubeContextsSetup['settings'] &
     ConnectionFormSetup['settings'];
   readonly secrets: Secrets;
@@ -113,6 +115,7 @@ export class Connections {
     this.formerNames = new FormerNames(setup.memory, names);
     this.form = new ConnectionForm({
       ...setup,
+      change: (before, next) => this.change(before, next),
       names,
       open: (connection) => this.openEtcd(connection, { canGoBack: true }),
       usePassword: (connection, password) =>
@@ -163,7 +166,7 @@ export class Connections {
 
     const present = this.formerNames.resolve(source);
     const known = [DEMO, ...this.all()].find((each) => sameSource(each.source, present));
-    return known?.name ?? source.id;
+    return known?.name ?? present.id;
   }
 
   /** Connects without asking. `root` replaces the storage root of an etcd or a snapshot. */
@@ -179,7 +182,7 @@ export class Connections {
     const changes = root === undefined ? {} : { root };
     switch (kind) {
       case 'etcd':
-        return this.openSaved(this.written(id), changes, token);
+        return this.openSaved(this.written(source), changes, token);
       case 'snapshot':
         return this.openSnapshot({ ...this.snapshots.params(id), ...changes }, token);
       case 'context':
@@ -224,7 +227,7 @@ export class Connections {
   private async requireKnown(source: SourceId): Promise<void> {
     const { kind, id, kubeconfig } = source;
     if (kind !== 'demo') this.requireTrust();
-    if (kind === 'etcd') this.written(id);
+    if (kind === 'etcd') this.written(source);
     this.contexts.requireFile(source);
     if (kind === 'context' && !(await this.contexts.has(source))) {
       // If the file is gone or broken, this throws the reason.
@@ -254,13 +257,23 @@ export class Connections {
   }
 
   /** Changes an etcd connection or a snapshot, and connects to it. */
-  async edit({ kind, id }: SourceId): Promise<ConnectionStatus> {
+  async edit(source: SourceId): Promise<ConnectionStatus> {
     this.requireTrust();
-    if (kind === 'etcd') return this.form.edit(this.written(id));
+    if (source.kind === 'etcd') return this.form.edit(this.written(source));
 
-    const params = await this.setup.prompts.snapshotOptions(this.snapshots.params(id));
+    const params = await this.setup.prompts.snapshotOptions(this.snapshots.params(source.id));
     if (params === undefined) throw cancelledFailure('Not changed.');
     return this.openSnapshot(params);
+  }
+
+  /** Saves a changed connection, and deletes its former secrets unless a connection still uses them. */
+  private async change(before: ConnectionSetting, next: ConnectionSetting): Promise<void> {
+    const { settings, secrets, expand } = this.setup;
+    await settings.changeConnection(before.name, next);
+    const inUse = settings.read().connections.map((each) => expand(each));
+
+    // The connection is saved and open, even if VS Code's storage fails.
+    await secrets.forgetUnused(expand(before), inUse).catch(() => undefined);
   }
 
   /** Asks for a new name of an etcd connection or a context. It stays open, and keeps its saved secrets. */
@@ -278,7 +291,7 @@ export class Connections {
     if (isContext) {
       await settings.setContextName(qualifiedId(source), next || undefined);
     } else {
-      await settings.changeConnection(name, { ...this.written(name), name: next });
+      await settings.changeConnection(name, { ...this.written(source), name: next });
       await this.formerNames.note(name, next);
     }
 
@@ -291,31 +304,36 @@ export class Connections {
   }
 
   /** The secrets that VS Code has saved for a source. */
-  savedSecrets({ kind, id }: SourceId): readonly SecretKind[] {
+  savedSecrets(source: SourceId): readonly SecretKind[] {
     const { secrets, expand } = this.setup;
-    return kind === 'etcd' ? secrets.savedKinds(expand(this.written(id))) : [];
+    return source.kind === 'etcd' ? secrets.savedKinds(expand(this.written(source))) : [];
   }
 
   /** Removes an etcd connection from the settings, or a snapshot from the view. Deletes the secrets in `forget` too. */
   async remove(source: SourceId, forget: readonly SecretKind[] = []): Promise<void> {
     const { settings, secrets, expand } = this.setup;
+    const isInUse = this.isInUse(source);
     if (source.kind === 'snapshot') {
       await this.snapshots.remove(source.id);
     } else {
-      const connection = expand(this.written(source.id));
+      const connection = expand(this.written(source));
       for (const kind of forget) await secrets.forget(connection, kind);
       secrets.endSession(connection);
       await settings.changeConnection(source.id);
       await this.formerNames.note(source.id);
     }
 
-    await this.closeIfOpen(source);
+    this.noteSettings();
+    if (isInUse) await this.disconnect();
   }
 
   /** Forgets a file of "Open kubeconfig…", and closes its context. */
   async removeKubeconfig(path: string): Promise<void> {
     await this.contexts.removeFile(path);
-    if (this.requested?.kubeconfig === path) await this.closeIfOpen(this.requested);
+    if (this.requested?.kubeconfig !== path) return;
+
+    this.noteSettings();
+    if (this.isInUse(this.requested)) await this.disconnect();
   }
 
   /** How a request names a context. Throws a failure for a file that the user has not opened. */
@@ -327,16 +345,14 @@ export class Connections {
   }
 
   /** Checks a connection step by step, without affecting the open one. */
-  async diagnose(name: string, token?: CancellationToken): Promise<readonly DiagnosedEndpoint[]> {
+  async diagnose(
+    source: SourceId,
+    token?: CancellationToken,
+  ): Promise<readonly DiagnosedEndpoint[]> {
     this.requireTrust();
-    const connection = this.setup.expand(this.written(name));
+    const connection = this.setup.expand(this.written(source));
     const given = await this.givenSecrets(connection);
     return this.setup.lsp.request('etcdList/diagnose', { connection, ...given.secrets }, token);
-  }
-
-  private async closeIfOpen(source: SourceId): Promise<void> {
-    this.noteSettings();
-    if (this.isInUse(source)) await this.disconnect();
   }
 
   /** Whether the source is open, or being opened. */
@@ -346,12 +362,12 @@ export class Connections {
     return requested !== undefined && sameSource(requested, source);
   }
 
-  private written(name: string): ConnectionSetting {
-    const { id } = this.formerNames.resolve({ kind: 'etcd', id: name });
+  private written(source: SourceId): ConnectionSetting {
+    const { id } = this.formerNames.resolve(source);
     const found = this.setup.settings.read().connections.find((one) => one.name === id);
     if (found) return found;
 
-    throw refused(`The setting etcdList.connections has no connection "${plainText(name)}".`);
+    throw refused(`The setting etcdList.connections has no connection "${plainText(id)}".`);
   }
 
   noteSettings(): void {
@@ -467,7 +483,7 @@ export class Connections {
     );
     if (failure?.needs !== 'user') return status;
 
-    const { prompts, settings } = this.setup;
+    const { prompts } = this.setup;
     let why = 'This etcd requires a user. Enter its name; you enter the password next.';
     let user: string | undefined = '';
     for (;;) {
@@ -479,9 +495,7 @@ export class Connections {
         () => this.openEtcd({ ...withUser, ...changes }, { token, canGoBack: true }),
         wentBack,
       );
-      if (opened.status.state === 'connected') {
-        await settings.changeConnection(saved.name, withUser);
-      }
+      if (opened.status.state === 'connected') await this.change(saved, withUser);
 
       if (!opened.failure || !wentBack(opened.failure)) return opened.status;
 

@@ -53,6 +53,17 @@ export class Secrets {
     );
   }
 
+  /** Forgets the secrets of a connection's former settings, unless one of `inUse` shares them. */
+  async forgetUnused(
+    former: ConnectionSetting,
+    inUse: readonly ConnectionSetting[],
+  ): Promise<void> {
+    for (const kind of KINDS) {
+      const isShared = inUse.some((each) => keyOf(each, kind) === keyOf(former, kind));
+      if (!isShared) await this.forget(former, kind);
+    }
+  }
+
   /** Returns how many secrets VS Code had saved. */
   async forgetAll(): Promise<number> {
     const keys = this.index();

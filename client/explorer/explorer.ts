@@ -132,7 +132,7 @@ export class Explorer {
 
   private async runAgain(entry: HistoryEntry): Promise<void> {
     const { connections } = this.setup;
-    const source = recordedSource(entry, connections.all());
+    const source = recordedSource(connections.formerNames.resolveEntry(entry), connections.all());
     const handle = source && (await connections.ensureOpen(source));
     await this.run(entry.query, handle, listOfEntry(entry));
   }

@@ -4,7 +4,9 @@ import type { TreeDataProvider } from 'vscode';
 import type { HistoryEntry } from '#protocol/model';
 import { listEnding } from '#protocol/queries/panelList';
 import { commands } from '#protocol/names';
+import type { Subscription } from '../common/emitter';
 import type { Memory } from '../common/memory';
+import type { Connections } from '../connections/connections';
 import { History, historyKey } from '../panel/history';
 import { runTexts, runTooltip } from './runText';
 
@@ -29,9 +31,14 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   readonly onDidChangeTreeData = this.changed.event;
   /** Changes to it show in this view. */
   readonly history: History;
+  private readonly renames: Subscription;
 
-  constructor(private readonly workspaceState: Memory) {
-    this.history = new History(this.memory);
+  constructor(
+    private readonly workspaceState: Memory,
+    connections: Pick<Connections, 'formerNames' | 'changed'>,
+  ) {
+    this.history = new History(this.memory, connections.formerNames);
+    this.renames = connections.changed.on(() => this.changed.fire(undefined));
   }
 
   /** Wraps the workspace state, and refreshes this view when the history changes. */
@@ -55,6 +62,7 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   }
 
   dispose(): void {
+    this.renames.dispose();
     this.changed.dispose();
   }
 }

@@ -52,6 +52,9 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
       this.usage = undefined;
       if (this.report === null) showAnswers({ about: [], health: [], parts: [], blindSpots: [] });
       const handle = await connections.ensureOpen(this.source, token);
+
+      // The connection may have been renamed since the page opened.
+      this.title = overviewTitle(connections.nameOf(this.source));
       progress('Reading…');
       const onStep = (step: OverviewProgress): void => {
         if ('text' in step) progress(plainText(step.text));

@@ -116,7 +116,7 @@ export class Bridge {
     private readonly post: (message: Message) => void,
   ) {
     const { lsp, status, connections, memory } = setup;
-    this.history = new History(memory);
+    this.history = new History(memory, connections.formerNames);
     this.columnChoices = new ColumnChoices(setup.everywhere);
     this.runs = new Runs(lsp, (entry) => void this.record(entry), Date.now);
     this.subscriptions = [
@@ -170,23 +170,11 @@ export class Bridge {
   }
 
   showPast(entry: HistoryEntry): void {
-    this.whenReady('showPast', this.withPresentName(entry));
+    this.whenReady('showPast', this.setup.connections.formerNames.resolveEntry(entry));
   }
 
   refreshHistory(): void {
-    this.page?.notify('history', this.pastRuns());
-  }
-
-  private pastRuns(): readonly HistoryEntry[] {
-    return this.history.entries().map((entry) => this.withPresentName(entry));
-  }
-
-  /** Gives a run of a renamed etcd the new name, since the page would take it for another source. */
-  private withPresentName(entry: HistoryEntry): HistoryEntry {
-    if (entry.source?.kind !== 'etcd') return entry;
-
-    const source = this.setup.connections.formerNames.resolve(entry.source);
-    return source.id === entry.source.id ? entry : { ...entry, source, connection: source.id };
+    this.page?.notify('history', this.history.entries());
   }
 
   runQuery(given: GivenQuery): void {
@@ -323,7 +311,7 @@ export class Bridge {
       status: status.status,
       trusted: status.current.trusted,
       connections: connections.sources(),
-      history: this.pastRuns(),
+      history: this.history.entries(),
       interrupted,
       watchCaches: lsp.watchCaches,
       columnChoices: this.columnChoices.all(),

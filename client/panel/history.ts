@@ -5,6 +5,7 @@ import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/messages/schema';
 import { listOfEntry } from '#protocol/queries/panelList';
 import type { Memory } from '../common/memory';
+import type { FormerNames } from '../connections/formerNames';
 
 export const maxRuns = 50;
 /** Maximum size of all runs together, in UTF-16 units of JSON. */
@@ -19,14 +20,18 @@ function repeatKey(entry: HistoryEntry): string {
 }
 
 export class History {
-  constructor(private readonly memory: Memory) {}
+  constructor(
+    private readonly memory: Memory,
+    private readonly formerNames?: FormerNames,
+  ) {}
 
   /** Newest first. An earlier version may have kept another form, and a user may have edited the file. */
   entries(): readonly HistoryEntry[] {
     const kept = this.memory.get(historyKey);
-    return Array.isArray(kept)
-      ? kept.filter((entry) => fits(HistoryEntry, entry)).map(withPlan)
-      : [];
+    if (!Array.isArray(kept)) return [];
+
+    const entries = kept.filter((entry) => fits(HistoryEntry, entry)).map(withPlan);
+    return entries.map((entry) => this.formerNames?.resolveEntry(entry) ?? entry);
   }
 
   /** The newest run of each query. */

@@ -49,7 +49,9 @@ export class Runs {
     const { before } = run;
     this.running.set(listId, run);
     const at = before?.at ?? this.now();
-    const { name: connection, source } = params.handle;
+
+    // An entry has the name that its connection had at that time.
+    const { connection, source } = before ?? { ...params.handle, connection: params.handle.name };
     try {
       const done = await this.lsp.request('etcdList/list', params, token);
       const entry = { at, connection, ...(source && { source }), ...entryOf(params, run, done) };

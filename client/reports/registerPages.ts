@@ -2,23 +2,22 @@
 import type { Disposable } from 'vscode';
 import { LogPaths } from '#protocol/reports/auditPage';
 import { CompareParams } from '#protocol/reports/compare';
-import { text } from '#protocol/messages/schema';
 import { SourceId } from '#protocol/connections/sources';
 import type { Services } from '../commands/services';
 import type { WaysComparison } from '../compare/comparison';
 import { subjectFormat } from '../metrics/subjectFormat';
 import { UsageSubject } from '../usage/usageSession';
-import { formatOf } from './storedPage';
+import { formatOf, sourceFormat } from './storedPage';
 
 export function registerPages(services: Services, comparison: WaysComparison): Disposable[] {
   const { context, overviews, usage, audits, metrics, diagnoses } = services;
   const { version } = context.extension.packageJSON as { readonly version: string };
   return [
-    overviews.register(version, formatOf(SourceId)),
-    usage.register(version, formatOf(UsageSubject)),
+    overviews.register(version, sourceFormat(formatOf(SourceId))),
+    usage.register(version, sourceFormat(formatOf(UsageSubject))),
     audits.register(version, formatOf(LogPaths)),
     metrics.pages.register(version, subjectFormat),
-    diagnoses.register(version, formatOf(text())),
+    diagnoses.register(version, sourceFormat(formatOf(SourceId))),
     comparison.register(version, formatOf(CompareParams)),
   ];
 }

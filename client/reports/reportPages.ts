@@ -70,6 +70,7 @@ export class ReportPages<Subject, Report> {
   private attach(key: string, subject: Subject, restored?: WebviewPanel): OpenPage<Report> {
     const session = this.createSession(subject, {
       post: (message) => {
+        panel.title = session.title;
         void panel.webview.postMessage(message);
         this.store(key, subject, { panel, session });
       },

@@ -4,6 +4,7 @@ import { settingIn } from '#protocol/names';
 import { ReportAction, type ReportMessage, type ReportStatus } from '#protocol/reports/report';
 import { fits } from '#protocol/messages/schema';
 import { openSetting } from '../common/notices';
+import { reopenSnapshot } from '../common/reopenSnapshot';
 import { failureOfRequest } from '../lsp/failure';
 import type { StoredReading, StoredPage } from './storedPage';
 
@@ -54,6 +55,9 @@ export abstract class ReportSession<Report> {
         return;
       case 'openSetting':
         return openSetting(settingIn(this.status.text));
+      case 'reopenSnapshot':
+        if (this.status.replacedSnapshot) await reopenSnapshot(this.status.replacedSnapshot);
+        return this.refresh();
     }
   }
 
@@ -151,8 +155,8 @@ export abstract class ReportSession<Report> {
   }
 
   private setFailure(error: unknown): void {
-    const { code, sentence } = failureOfRequest(error);
-    this.setStatus(code === 'cancelled' ? 'idle' : 'failed', sentence);
+    const { code, sentence, replacedSnapshot } = failureOfRequest(error);
+    this.setStatus(code === 'cancelled' ? 'idle' : 'failed', sentence, replacedSnapshot);
   }
 
   private setNewReport(report: Report | null, readAt = Date.now()): void {
@@ -168,9 +172,15 @@ export abstract class ReportSession<Report> {
     this.post({ kind: 'report', title: this.title, report, ...time });
   }
 
-  private setStatus(state: ReportStatus['state'], text: string): void {
+  private setStatus(state: ReportStatus['state'], text: string, replacedSnapshot?: string): void {
     const { outdatedBy } = this;
-    this.status = { kind: 'status', state, text, ...(outdatedBy && { outdatedBy }) };
+    this.status = {
+      kind: 'status',
+      state,
+      text,
+      ...(outdatedBy && { outdatedBy }),
+      ...(replacedSnapshot && { replacedSnapshot }),
+    };
     this.post(this.status);
   }
 

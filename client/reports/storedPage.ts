@@ -8,6 +8,7 @@ import {
   whole,
   type TypeOf,
 } from '#protocol/messages/schema';
+import type { SourceId } from '#protocol/connections/sources';
 
 /** Maximum length of the stored JSON. */
 export const MAX_STORED_LENGTH = 1_000_000;
@@ -46,6 +47,20 @@ export function formatOf<S extends Parameters<typeof valueIfValid>[0]>(
   schema: S,
 ): SubjectFormat<TypeOf<S>> {
   return { read: (stored) => valueIfValid(schema, stored) };
+}
+
+/** Extends the format of a page that is about a source to the pages of earlier versions. */
+export function sourceFormat<Subject extends SourceId>(
+  format: SubjectFormat<Subject>,
+): SubjectFormat<Subject> {
+  const read = (stored: unknown, hasReport: boolean): Subject | undefined => {
+    // They stored only the name for a diagnosis, and no `namedAt` for any page.
+    const source = typeof stored === 'string' ? { kind: 'etcd', id: stored } : stored;
+    const subject = format.read(source, hasReport);
+    return subject?.kind === 'etcd' ? { namedAt: 0, ...subject } : subject;
+  };
+
+  return { read };
 }
 
 /** Drops the report of a page that is too large. Null if the rest is still too large. */

@@ -59,8 +59,7 @@ export class UsageSession extends ReportSession<UsageReport> {
     private readonly setup: UsageSetup,
     tab: ReportTab<UsageReport>,
   ) {
-    const subject = scope ? scopeText(scope) : 'etcd';
-    super(`What fills ${subject}: ${plainText(setup.connections.nameOf(source))}`, tab);
+    super(titleOf(scope, setup.connections.nameOf(source)), tab);
     this.source = source;
     this.scope = scope;
   }
@@ -106,6 +105,8 @@ export class UsageSession extends ReportSession<UsageReport> {
       const usage = await this.read({ isExact, mayCountAll }, page);
       if (page.token.isCancellationRequested) return;
 
+      // The connection may have been renamed since the page opened.
+      this.title = titleOf(this.scope, this.setup.connections.nameOf(this.source));
       this.forgetRows(isExact);
       page.show(usage);
     });
@@ -224,6 +225,9 @@ export class UsageSession extends ReportSession<UsageReport> {
     await (revisions ? objects.compare(params, revisions, token) : objects.open(params, token));
   }
 }
+
+const titleOf = (scope: RowList | undefined, name: string): string =>
+  `What fills ${scope ? scopeText(scope) : 'etcd'}: ${plainText(name)}`;
 
 /** Such as `configmaps in web`. */
 const scopeText = ({ resource, namespace }: RowList): string =>

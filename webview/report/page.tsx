@@ -2,6 +2,7 @@
 import { render, type ComponentChildren, type FunctionComponent, type VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import { utcClock, utcDay } from '#common/text/utcTime';
+import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { settingIn } from '#protocol/names';
 import type {
   ReportAction,
@@ -137,6 +138,9 @@ export function Frame(props: FrameProps): VNode {
         <ReadTime {...page} />
         {state === 'failed' && settingIn(text) !== undefined && (
           <button onClick={() => send({ kind: 'openSetting' })}>Open setting</button>
+        )}
+        {status.replacedSnapshot !== undefined && (
+          <button onClick={() => send({ kind: 'reopenSnapshot' })}>{REOPEN_SNAPSHOT}</button>
         )}
         <>{buttons}</>
         {label !== undefined && (

@@ -1,7 +1,7 @@
 /** What the language server can connect to, and what each kind of source cannot do. */
 import * as v from 'valibot';
 import { ContextName, KubeconfigPath } from './contexts';
-import { flag, oneOf, record, text, type TypeOf } from '../messages/schema';
+import { flag, number, oneOf, record, text, type TypeOf } from '../messages/schema';
 
 /** Names a source, to tell it from others and to open it again. */
 export const SourceId = record({
@@ -9,6 +9,8 @@ export const SourceId = record({
   /** The name in `etcdList.connections`, `demo`, the snapshot's path, or the kubeconfig's context. */
   id: text(),
   kubeconfig: KubeconfigPath,
+  /** For an etcd that a page or a past run keeps: only renames after this time concern it. */
+  namedAt: v.exactOptional(number),
 });
 export type SourceId = TypeOf<typeof SourceId>;
 

@@ -49,9 +49,14 @@ export const Failure = record({
   canSkipDamage: v.exactOptional(flag),
   /** The kubeconfig no longer has the cluster of the open connection. */
   mustConnectAgain: v.exactOptional(flag),
+  /** The path of the open snapshot, if another file has taken it. */
+  replacedSnapshot: v.exactOptional(text()),
   /** The language server ended before it answered, or no longer starts. */
   isUnanswered: v.exactOptional(flag),
   /** What to ask the person for before trying again: none was given, or a wrong one. */
   needs: v.exactOptional(oneOf(['user', 'password', 'passphrase'])),
 });
 export type Failure = TypeOf<typeof Failure>;
+
+/** The button beside a failure that has `replacedSnapshot`. */
+export const REOPEN_SNAPSHOT = 'Open snapshot again';

@@ -111,6 +111,8 @@ export interface ReportStatus {
   readonly text: string;
   /** Why the report is old: the window was reloaded, or a later read failed. */
   readonly outdatedBy?: 'reload' | 'failure';
+  /** From the failure that `text` states. */
+  readonly replacedSnapshot?: string;
 }
 
 /** Extension to page: the state that VS Code returns to the extension after a reload. */
@@ -120,5 +122,7 @@ export interface StoreMessage {
 }
 
 /** Page to extension. Each page may add actions of its own. */
-export const ReportAction = record({ kind: oneOf(['ready', 'refresh', 'cancel', 'openSetting']) });
+export const ReportAction = record({
+  kind: oneOf(['ready', 'refresh', 'cancel', 'openSetting', 'reopenSnapshot']),
+});
 export type ReportAction = TypeOf<typeof ReportAction>;

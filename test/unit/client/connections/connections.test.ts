@@ -4,6 +4,7 @@ import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
 import { Secrets } from '#client/connections/secrets';
 import { refused } from '#client/lsp/failure';
 import { FailureError, type Failure } from '#protocol/messages/errors';
+import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectParams } from '#protocol/model';
 import { defaultSettings, type ConnectionSetting } from '#protocol/settings';
 import { connected, FakeMemory, FakeServer } from '../support';
@@ -401,7 +402,7 @@ describe('Connections', () => {
       'live',
       1,
     ]);
-    await service.diagnose('prod');
+    await service.diagnose(etcd('prod'));
     await service.restore();
     expect(sent().at(-1)).toEqual({
       connection: { ...withUser, name: 'live' },
@@ -413,7 +414,84 @@ describe('Connections', () => {
     lsp.answers['etcdList/disconnect'] = () => ({ state: 'disconnected' });
     await service.remove(etcd('live'));
     connections.push({ name: 'live', endpoints: ['new:2'] });
-    await expect(service.diagnose('other')).rejects.toThrow('has no connection "other"');
+    await expect(service.diagnose(etcd('other'))).rejects.toThrow('"live (removed)"');
+  });
+
+  // A step is `old>new` for a rename, `-name` for a removal, `+name` for another etcd, or `page`.
+  it.each([
+    ['page dev>live +dev', 'live'],
+    ['page dev>x prod>dev x>prod', 'prod'],
+    ['page dev>live live>dev', 'dev'],
+    ['prod>old page dev>prod', 'prod'],
+    ['dev>live +dev page', 'dev'],
+    ['dev>live +dev page dev>new', 'new'],
+    ['page -dev +dev', 'dev (removed)'],
+    ['-dev +dev page', 'dev'],
+  ])('finds the connection of a page after %s under %s', async (steps, expected) => {
+    const { service, newName, connections } = setup(() => connected);
+    let page: SourceId = etcd('');
+    for (const step of steps.split(' ')) {
+      const [name = '', next] = step.replace(/^[-+]/, '').split('>');
+      newName.mockResolvedValue(next);
+      if (step === 'page') page = service.formerNames.keep(etcd('dev'));
+      else if (step.startsWith('+')) connections.push({ name, endpoints: ['new:1'] });
+      else await (next ? service.rename(etcd(name)) : service.remove(etcd(name)));
+    }
+    expect(service.nameOf(page)).toBe(expected);
+  });
+
+  it('follows a rename that has no time only until the name is renamed again', async () => {
+    const { service, memory } = setup(() => connected);
+    await memory.update('etcdList.formerNames', [['dev', 'prod']]);
+    const page = service.formerNames.keep(etcd('dev'));
+    expect(service.nameOf(page)).toBe('dev');
+    await service.rename(etcd('dev'));
+    expect(service.nameOf(page)).toBe('other');
+  });
+
+  it.each([
+    ['deletes the password for the old endpoints', 'endpoints', [], 'two'],
+    [
+      'keeps it if another connection uses it',
+      'endpoints',
+      [{ ...withUser, name: 'b' }],
+      'one,two',
+    ],
+    ['keeps it if only the storage root changed', 'root', [], 'one'],
+  ] as const)('after an edit, %s', async (_title, field, others, passwords) => {
+    const { service, connections, chooseField, text, kept } = setup(
+      () => connected,
+      ['one', 'two'],
+    );
+    connections.push(...others);
+    await service.open(etcd('prod'));
+    await expect.poll(() => kept.size).toBe(1);
+    chooseField.mockResolvedValueOnce(field);
+    text.mockResolvedValueOnce('/other');
+    await service.edit(etcd('prod'));
+    await expect.poll(() => [...kept.values()].join()).toBe(passwords);
+  });
+
+  it.each([
+    ['a new certificate, and suggests its own', '/new.crt', ['/new.key', '']],
+    ['the same certificate, with the error', '/old.crt', ['/old.pem', 'Refused. Do it.']],
+  ])('after a refusal, asks for the key of %s', async (_title, cert, question) => {
+    const { service, lsp, connections, file } = setup(
+      () => (file.mock.calls.length > 0 ? connected : Promise.reject(new FailureError(untrusted))),
+      ['phrase', 'phrase'],
+    );
+    connections.push({
+      name: 'old',
+      endpoints: ['d:1'],
+      tls: { cert: '/old.crt', key: '/old.pem' },
+    });
+    lsp.answers['etcdList/diagnose'] = () => diagnosed('clientCertificate', 'refused');
+    file.mockResolvedValueOnce(cert).mockResolvedValueOnce('/typed.key');
+    await service.edit(etcd('old'));
+    expect(file.mock.calls).toEqual([
+      ['cert', '/old.crt', 'Refused. Do it.'],
+      ['key', ...question],
+    ]);
   });
 
   it.each([
@@ -457,7 +535,7 @@ describe('Connections', () => {
   it('diagnoses a connection with its password, and stays connected', async () => {
     const { service, lsp } = setup(() => connected, ['hunter2']);
     lsp.answers['etcdList/diagnose'] = () => [];
-    await service.diagnose('prod');
+    await service.diagnose(etcd('prod'));
     expect(lsp.asked).toEqual([
       { method: 'etcdList/diagnose', params: { connection: withUser, password: 'hunter2' } },
     ]);

@@ -11,7 +11,7 @@ function setup(diagnose: Connections['diagnose']) {
   return {
     post,
     session: new DoctorSession(
-      'prod',
+      { kind: 'etcd', id: 'prod' },
       { diagnose, nameOf: ({ id }) => id },
       { post, close: vi.fn() },
     ),

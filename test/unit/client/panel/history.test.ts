@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { FormerNames } from '#client/connections/formerNames';
 import { bounded, History, maxRuns, maxSize } from '#client/panel/history';
 import { maxRequests } from '#protocol/messages/keptRequests';
 import type { HistoryEntry, RequestEntry } from '#protocol/model';
@@ -126,4 +127,22 @@ describe('bounded', () => {
     expect(kept[0]?.requests).toHaveLength(190);
     expect(kept.at(-1)?.requests).toEqual([]);
   });
+});
+
+it('keeps the runs of a renamed etcd apart from those of the etcd that took its name', async () => {
+  const memory = new FakeMemory();
+  await memory.update('etcdList.formerNames', [
+    ['live', 'old', 20],
+    ['prod', 'live', 30],
+  ]);
+  const history = new History(memory, new FormerNames(memory, () => ['old', 'live', 'prod']));
+  const source = { kind: 'etcd', id: 'prod' } as const;
+  await history.add({ ...entry(10), source });
+  await history.add({ ...entry(11), source: { kind: 'context', id: 'prod' } });
+  await history.add({ ...entry(40), source });
+  expect(history.entries()).toMatchObject([
+    { connection: 'prod', source },
+    { connection: 'prod', source: { kind: 'context', id: 'prod' } },
+    { connection: 'live', source: { id: 'live' } },
+  ]);
 });

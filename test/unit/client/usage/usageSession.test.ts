@@ -2,11 +2,12 @@ import { describe, expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '#client/common/emitter';
 import { refused } from '#client/lsp/failure';
-import { formatOf } from '#client/reports/storedPage';
+import { formatOf, sourceFormat } from '#client/reports/storedPage';
 import { UsageSession, UsageSubject } from '#client/usage/usageSession';
+import { FailureError } from '#protocol/messages/errors';
 import type { ReportMessage } from '#protocol/reports/report';
 import type { UsageProgress, UsageReport } from '#protocol/reports/usage';
-import { commands, env, window } from '#test/vscode/fake';
+import { commands, env, Uri, window } from '#test/vscode/fake';
 import { FakeServer, handle } from '../support';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
@@ -35,15 +36,44 @@ function setup(during?: (runId: string, token: CancellationToken) => unknown) {
   const posted: ReportMessage<UsageReport>[] = [];
   const objects = { open: vi.fn(), compare: vi.fn() };
   const showPage = vi.fn(() => Promise.resolve());
+  const nameOf = vi.fn(() => 'prod');
   const session = new UsageSession(
     source,
-    { lsp, objects, showPage, connections: { ensureOpen, nameOf: () => 'prod' } },
+    { lsp, objects, showPage, connections: { ensureOpen, nameOf } },
     { post: (message) => posted.push(message), close: vi.fn() },
   );
   const press = (kind: string) => session.receive({ kind });
   const shown = () => posted.map((message) => ('text' in message ? message.text : message.report));
-  return { session, objects, lsp, ensureOpen, press, shown };
+  return { session, objects, lsp, ensureOpen, nameOf, posted, press, shown };
 }
+
+it('takes the new name of its connection at Refresh', async () => {
+  const { session, nameOf } = setup();
+  nameOf.mockReturnValue('live');
+  await session.refresh();
+  expect(session.title).toBe('What fills etcd: live');
+});
+
+it('offers to open a replaced snapshot again, and then measures it', async () => {
+  const failure = { code: 'badRequest', sentence: 'Replaced.', replacedSnapshot: '/a.db' } as const;
+  const { session, ensureOpen, posted, press, shown } = setup();
+  ensureOpen.mockRejectedValueOnce(new FailureError(failure));
+  await session.refresh();
+  expect(posted.at(-1)).toMatchObject({ replacedSnapshot: '/a.db' });
+  await press('reopenSnapshot');
+  expect(commands.executeCommand.mock.calls).toEqual([
+    ['etcdList.openSnapshot', Uri.file('/a.db')],
+  ]);
+  expect(shown().slice(-2)).toEqual([usage, '']);
+});
+
+it.each([
+  [source, 0],
+  ['prod', 0],
+  [{ ...source, namedAt: 7 }, 7],
+])('follows the renames of the stored page %j after %d', (stored, namedAt) => {
+  expect(sourceFormat(formatOf(UsageSubject)).read(stored, false)).toEqual({ ...source, namedAt });
+});
 
 it('shows its own progress and the report, also to a page that loads later', async () => {
   const { session, lsp, press, shown } = setup((runId) => {

@@ -5,7 +5,15 @@ import { adviceParts, type AdvicePart } from '#protocol/wording/errorAdvice';
 import type { Failure } from '#protocol/messages/errors';
 import { saysServerGone } from '../../serverState';
 import { intendedText } from '../../query/sourceChoices';
-import { Actions, chooseAction, connectAction, logAction, settingActions } from './failure';
+import {
+  Actions,
+  chooseAction,
+  connectAction,
+  logAction,
+  reopenAction,
+  settingActions,
+  type Action,
+} from './failure';
 import type { ViewProps } from '../view';
 import type { PanelState } from '../../panelState';
 
@@ -54,19 +62,22 @@ function troubleOf({ trouble, status, run, tab, trusted }: PanelState): Failure 
   return isSaidBelow ? null : trouble;
 }
 
+function remediesFor(failure: Failure, controller: ViewProps['controller']): readonly Action[] {
+  if (failure.replacedSnapshot) return [reopenAction(controller, failure.replacedSnapshot)];
+  if (failure.mustConnectAgain) return [chooseAction(controller)];
+  return settingActions(controller, failure.sentence);
+}
+
 function troubleBanner({ state, controller }: ViewProps): VNode | null {
   const failure = troubleOf(state);
   if (!failure) return null;
 
   const act = (): void => controller.store.dispatch({ type: 'trouble', failure: null });
-  const remedies = failure.mustConnectAgain
-    ? [chooseAction(controller)]
-    : settingActions(controller, failure.sentence);
   return (
     // Cancelling is not an error.
     <div class={failure.code === 'cancelled' ? 'banner' : 'banner trouble'}>
       <p>{failure.sentence}</p>
-      <Actions actions={[...remedies, { text: 'Dismiss', act }]} />
+      <Actions actions={[...remediesFor(failure, controller), { text: 'Dismiss', act }]} />
     </div>
   );
 }

@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import type { Failure, FailureCode } from '#protocol/messages/errors';
 import type { ListQuery } from '#protocol/model';
+import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { settingIn } from '#protocol/names';
 import type { SourceChoice } from '#protocol/messages/panel';
 import type { Controller } from '../../controller';
@@ -63,6 +64,7 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
     namespace !== undefined && isHere
       ? [again(`List in ${cellText(namespace)}`, { ...firstPage, namespace })]
       : [];
+  if (failure.replacedSnapshot) return [reopenAction(controller, failure.replacedSnapshot, true)];
   if (failure.mustConnectAgain) return [chooseAction(controller), again('Run again')];
   return [...offered, ...actions[failure.code](), ...settingActions(controller, failure.sentence)];
 }
@@ -72,6 +74,18 @@ function loginActions(controller: Controller, run: Run, { needs }: Failure): rea
   const { source } = run;
   if (needs !== 'user' || !source || isElsewhere(run, controller.store.state.status)) return [];
   return [{ text: 'Enter a user…', act: () => void controller.connect({ source }) }];
+}
+
+/** The button that opens the file that has replaced a snapshot. */
+export function reopenAction(controller: Controller, path: string, runsAgain = false): Action {
+  const reopen = async (): Promise<void> => {
+    await controller.connect({ source: { kind: 'snapshot', id: path } });
+    if (runsAgain && controller.store.state.status.state === 'connected') {
+      controller.lists.startAgain();
+    }
+  };
+
+  return { text: REOPEN_SNAPSHOT, act: () => void reopen() };
 }
 
 /** The button that opens the setting that a message names, if it names one. */
