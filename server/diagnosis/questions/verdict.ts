@@ -50,14 +50,12 @@ export function quietVerdict(
   const [failedChecks, openChecks] = [checksWith('trouble'), checksWith('unknown')];
   const paragraph = (...sentences: string[]): string => sentences.filter(Boolean).join(' ');
   if (statusOf(0, blindSpots, health) === 'healthy') {
-    const calm = `in ${what}: answers are fast, and few fail or are throttled.`;
-    const allClear = oddity ? `No harm shows ${calm} But ${oddity}.` : `Nothing stands out ${calm}`;
-    return paragraph(allClear, largest, ...spots);
+    const checked = `In ${what}, answers are fast, and few fail or are throttled.`;
+    return paragraph(checked, oddity ? `But ${oddity}.` : '', largest, ...spots);
   }
 
   if (failedChecks !== '') {
-    const trouble = `Not all is well in ${what}: ${failedChecks}. No cause stands out.`;
-    return paragraph(trouble, largest, ...spots);
+    return paragraph(`Not all is well in ${what}: ${failedChecks}.`, largest, ...spots);
   }
 
   const why = openChecks && blindSpots.every(({ isMinor }) => isMinor) ? ` (${openChecks})` : '';

@@ -50,7 +50,7 @@ const SCRIPT = [
 ];
 
 describe('explain SCRIPT', () => {
-  it('ranks known figures, then bounds, and names the costliest list of a loop', async () => {
+  it('ranks known figures, then bounds, and names the lists in a loop', async () => {
     const { kubeconfig } = await startHarbour();
     const flags = ['--kubeconfig', kubeconfig, '--kubernetes-version=1.38'];
     const { code, stdout } = await explain(SCRIPT, ...flags);
@@ -70,7 +70,6 @@ describe('explain SCRIPT', () => {
       'Most keys from etcd: line 3, events, 9 keys',
       'Could lead: line 2, events, up to ~12 keys',
       'No price, so not compared: line 9',
-      'Could cost most: line 5, events, 3 keys, for each pass of the loop on line 4',
       'Lines 5, 6: the cost is for each pass of the loop on line 4.',
       'Line 8: with ssh it may read another cluster, so it is not measured.',
       '  Line 9: its resource is a variable.',
@@ -221,16 +220,6 @@ describe('explain SCRIPT', () => {
     const lines = ['kubectl get pods -A', 'kubectl get pod a'];
     const { stdout } = await explain(lines, '--keys=20', '--kubernetes-version=1.34');
     expect(stdout).toContain('No priced list reads etcd. Most scanned: line 1, pods, 20 scanned');
-  });
-
-  it('names a loop first only if it could cost most', async () => {
-    const headline = async (once: string, repeated: string) => {
-      const lines = [`kubectl get ${once} -A`, `while kubectl get ${repeated}; do :; done`];
-      return (await explain(lines, '--keys=20', '--kubernetes-version=1.38')).stdout.split('\n')[1];
-    };
-    expect(await headline('events', 'events -n dock')).toMatch(/^Could cost most: line 2/);
-    expect(await headline('events', 'pods -A')).toMatch(/^Most keys from etcd: line 1/);
-    expect(await headline('pods', 'events -A')).toMatch(/^Most keys from etcd: line 2/);
   });
 
   it('names describe under the headline, or above a single answer', async () => {
@@ -438,18 +427,12 @@ it('does not advise moving a watch before its loop', async () => {
   expect(stdout).not.toContain('beforeLoop');
 });
 
-it('does not name a loop first whose list reads nothing', async () => {
-  const lines = ['kubectl get pods -A', 'while kubectl get pods -n dock; do :; done'];
-  const { stdout } = await explain(lines, '--keys=0', '--kubernetes-version=1.38');
-  expect(stdout).toContain('Costliest in a loop: line 2');
-});
-
 it('ranks the list that returns more first, if two scan as much', async () => {
   const lines = [
     'while true; do kubectl get pods -A -l "app=$1"; done',
     'while true; do kubectl get pods -A; done',
   ];
   const { stdout } = await explain(lines, '--keys=3000', '--kubernetes-version=1.38');
-  expect(stdout).toMatch(/^(Costliest in a loop|Most scanned)[^:]*: line 2,/m);
+  expect(stdout).toMatch(/Most scanned: line 2,/);
   expect(stdout).toContain('a selector has a variable, so the rows are not counted');
 });

@@ -51,7 +51,7 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: 'The tool has no such flag. Its own message says that nothing was found.',
   },
   {
-    text: /^Without counts, our guess for the costliest: |^Costliest in a loop: |^### line \d+: |^For Kubernetes since /,
+    text: /^Without counts, our guess for the costliest: |^### line \d+: |^For Kubernetes since /,
     from: BOTH,
     why: "The lines that lead a script's table. Each entry has its line, loop, way and server, and MCP has the costliest first.",
   },

@@ -255,7 +255,8 @@ describe('slow requests', () => {
       kind: 'apiServer',
       title: `Only requests in the log ${files[1]} are slow`,
     });
-    expect((await runCommand(['audit', ...files])).stdout).toMatch(/all \d+ slow requests were in/);
+    const verbose = await runCommand(['audit', ...files, '--verbose']);
+    expect(verbose.stdout).toMatch(/All \d+ slow requests were in/);
   });
 });
 

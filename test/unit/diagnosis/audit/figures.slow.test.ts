@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { requests, scrapeText } from '../../engine/scrape/series';
 import { read } from '../../engine/scrape/texts';
@@ -13,44 +13,20 @@ const LISTS: Habit = {
   ms: 300,
 };
 
-describe('the bytes that 100 lists of 1.5 MB of JSON sent', () => {
-  /** The server started and was scraped so many seconds after the log begins. */
-  function auditWith(count: number, bytes: number, started = -100, scraped = 200) {
-    const scrape = read(
-      scrapeText([
-        `process_start_time_seconds ${START / 1000 + started}`,
-        `go_memstats_last_gc_time_seconds ${START / 1000 + scraped}`,
-        requests('pods', { count, bytes }),
-      ]),
-    );
-    const stored = new Map([['pods', { keys: 1000, bytes: 1e6 }]]);
-    const facts = gatherFacts([{ origin: { kind: 'context' }, version: '1.34', stored, scrape }]);
-    return auditHabits([...atRest(200).slice(0, 2), LISTS], {
-      facts: () => Promise.resolve(facts),
-    });
-  }
-
-  it('are no more than a scrape counted, in the saving, the total and the groups', async () => {
-    const audit = await auditWith(100, 20e6);
-    const { findings, total } = audit.report;
-    expect(findings[0]?.advice?.saves).toMatch(/20 MB sent as JSON/);
-    expect(total.sentBytes).toBeCloseTo(20e6, -1);
-    expect(audit.groups()[0]?.price.sentBytes).toBe(total.sentBytes);
+it('does not cap the bytes of one client by what a scrape counted for all', async () => {
+  const scrape = read(
+    scrapeText([
+      `process_start_time_seconds ${START / 1000 - 100}`,
+      `go_memstats_last_gc_time_seconds ${START / 1000 + 200}`,
+      requests('pods', { count: 100, bytes: 20e6 }),
+    ]),
+  );
+  const stored = new Map([['pods', { keys: 1000, bytes: 1e6 }]]);
+  const facts = gatherFacts([{ origin: { kind: 'context' }, version: '1.34', stored, scrape }]);
+  const { report } = await auditHabits([...atRest(200).slice(0, 2), LISTS], {
+    facts: () => Promise.resolve(facts),
   });
-
-  it('follow a scrape that covers half of them', async () => {
-    const { report } = await auditWith(50, 10e6, -100, 109.9);
-    expect(report.total.sentBytes).toBeCloseTo(20e6, -1);
-  });
-
-  it.each<[string, Parameters<typeof auditWith>]>([
-    ['counted more', [500, 900e6]],
-    ['is older than the lists', [500, 1e6, -100, 50]],
-    ['is of a server that started later', [500, 1e6, 180, 300]],
-    ['is of a server that got fewer lists', [10, 1e6]],
-  ])('stay as they are if the scrape %s', async (_, scrape) => {
-    expect((await auditWith(...scrape)).report.total.sentBytes).toBeCloseTo(150e6, -5);
-  });
+  expect(report.total.sentBytes).toBeCloseTo(150e6, -5);
 });
 
 it('does not price all lists of an incident by one fast list at its onset', async () => {

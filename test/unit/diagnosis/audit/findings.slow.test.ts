@@ -54,7 +54,7 @@ describe('harmless traffic gives no finding', () => {
   ])('%s', async (_, habit) => {
     const other = { program: 'other', request: PODS, every: 1, to: 120, ...habit };
     const { headline } = await reportOn([...atRest(120), other]);
-    expect(headline).toMatch(/^Nothing stands out/);
+    expect(headline).toMatch(/^In [\d,]+ requests of 3 programs, answers are fast/);
   });
 
   it('an informer that keeps starting over, which the headline names', async () => {
@@ -68,9 +68,7 @@ describe('harmless traffic gives no finding', () => {
     const watch = { ...list, request: `watch ${MAPS}?watch=1&resourceVersion=7`, ms: 3000 };
     const { headline, status } = await reportOn([...atRest(120), list, watch]);
     expect(status).toBe('healthy');
-    expect(headline).toMatch(
-      /^No harm shows .* But an informer of agent \S+ keeps starting over\./,
-    );
+    expect(headline).toMatch(/are throttled\. But an informer of agent \S+ keeps starting over\./);
   });
 
   it('the heartbeats of 2,000 nodes', async () => {

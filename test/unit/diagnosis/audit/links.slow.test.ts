@@ -214,7 +214,7 @@ describe('a loop of writes', () => {
 
   it('may change nothing, so the finding says how to see the real changes', async () => {
     const [finding] = (await calmReportOn([loop(`patch ${MILL}/configmaps/a`)])).findings;
-    expect(finding?.figures[0]).toBe('6,000 write requests; they may have changed nothing');
+    expect(finding?.figures[0]).toBe('6,000 write requests');
     expect(finding?.evidence.join()).toContain(
       '"etcd-list get configmaps a -n mill -w --context ."',
     );

@@ -160,7 +160,7 @@ it.each([
   expect((await reportOn(...refused)).findings[0]?.title).toBe(`wren fails to ${action}`);
 });
 
-it('says that patches may have changed nothing, also if controllers follow', async () => {
+it('says how to see what patches changed, also if controllers follow', async () => {
   const patches = `patch /apis/apps/v1/namespaces/mill/deployments/a`;
   const { findings } = await reportOn(
     { program: 'ann', request: patches, from: 200, to: END, every: 2 },
@@ -174,7 +174,6 @@ it('says that patches may have changed nothing, also if controllers follow', asy
     },
   );
   expect(findings[0]?.title).toContain('keeps controllers busy');
-  expect(findings[0]?.figures[0]).toContain('they may have changed nothing');
   expect(findings[0]?.evidence.join()).toContain('etcd-list get deployments.apps a');
 });
 

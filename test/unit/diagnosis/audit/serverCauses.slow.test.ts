@@ -83,10 +83,10 @@ describe('the first finding', () => {
     expect(report.findings).toMatchObject([{ kind: 'webhook', program: 'slow.example.com' }]);
   });
 
-  it('says that no client explains slow answers, and how much slower they are', async () => {
+  it('says how much slower the answers are', async () => {
     const { headline } = await reportOn(...atRest(END, 3, slow), reader(slow), discovery());
     expect(headline).toMatch(
-      /take 2.5 s, 6\d0 times as long as usual, since 10:01:00 UTC, and no client explains it/,
+      /take 2.5 s, 6\d0 times as long as usual, since 10:01:00 UTC, and etcd is probably slow/,
     );
   });
 

@@ -165,12 +165,14 @@ describe('ordinary work', () => {
     expect([report.findings, startsOf(report)]).toEqual([[], [[300, 480]]]);
   });
 
-  it('is named beside an incident, and not accused', async () => {
+  it('has its own row beside an incident, and is not accused', async () => {
     const ms = during(3000, INCIDENT);
     const { findings, episodes } = await reportOn(...cluster(ms), { ...backup, ms });
     expect(findings).toMatchObject([{ basis: 'guessed' }]);
-    expect(findings[0]?.figures.at(-1)).toMatch(/^meanwhile backup gets Pods/);
-    expect(episodes[0]?.cause).toMatch(/meanwhile backup gets Pods/);
+    expect(findings[0]?.figures.join()).not.toContain('backup');
+    expect(episodes.filter(({ cause }) => cause.includes('backup'))).toMatchObject([
+      { kind: 'burst', effect: '', findings: [] },
+    ]);
   });
 
   it('includes a pipeline that deploys the same workloads every four minutes, and waits for them', async () => {

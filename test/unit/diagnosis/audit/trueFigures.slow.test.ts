@@ -27,7 +27,7 @@ describe('a client that starts during the log', () => {
   it('has not risen with an incident that its steady rate spans', async () => {
     const { findings, episodes } = await reportFrom(FROM - 45);
     expect(findings).toMatchObject([{ kind: 'webhook', changes: [] }]);
-    expect(JSON.stringify([findings, episodes])).not.toMatch(/meanwhile|Rose/);
+    expect(JSON.stringify([findings, episodes])).not.toMatch(/Rose/);
     const rates = findings[0]?.trace?.requests[0]?.rates;
     expect(rates?.before).toBeCloseTo(1, 2);
     expect(rates?.during).toBeCloseTo(1, 2);

@@ -513,7 +513,7 @@ describe('the demand of clients', () => {
     const at = (ms: number) =>
       causes(during([...background({ ms }), sent(verb, resource, 3000, { ms })]));
     expect(at(1)).toEqual([`${kind} ${resource}`]);
-    expect(at(200)).toEqual(['etcd etcd', `${kind} ${resource}`]);
+    expect(at(200)).toEqual(['apiServer kube-apiserver', `${kind} ${resource}`]);
   });
 
   it('is named for reviews', () => {
@@ -791,7 +791,7 @@ describe('a sick scrape that lacks a series or a metric', () => {
     const parts = new Set(['none', ...lines, ...lines.map((line) => line.replace(/\{.*/, '{'))]);
     const hidesTrouble = (part: string): boolean => {
       const { status, verdict } = during(lines.filter((line) => !line.startsWith(part)));
-      return status === 'healthy' || verdict.headline.includes('Nothing stands out');
+      return status === 'healthy' || verdict.headline.includes('answers are fast, and few fail');
     };
     expect([...parts].filter(hidesTrouble)).toEqual([]);
   });
@@ -865,7 +865,9 @@ describe('samples of the requests in flight', () => {
   it('name a dominant poller as a fact, not as a cause', () => {
     const gets = sent('GET', 'configmaps', 1200, { ms: 3 });
     const verdict = sampled(() => [list('a/b', { verb: 'get', target: 'configmaps' })], [gets]);
-    expect(verdict.headline).toMatch(/^Nothing stands out .* with gets of ConfigMaps: a\/b/);
+    expect(verdict.headline).toMatch(
+      /^In 1,368 requests, answers are fast.* with gets of ConfigMaps: a\/b/,
+    );
   });
 
   it('accuse nobody whom the counters do not', () => {

@@ -315,7 +315,7 @@ describe('the default text', () => {
     const report = reportOn([server('v1.35.0', 3 * DAY), ...fullLists(3, 100), gets]);
     expect(describeMetrics(report).verdict).toEqual([
       expect.stringMatching(
-        /^Nothing stands out in 5 requests: .* Lists of Pods took 79 % .* do not name the client/,
+        /^In 5 requests, answers are fast.* Lists of Pods took 79 % .* do not name the client/,
       ),
       '1 API server, read from a.txt (v1.35.0). Counted in about 3 days since server start.',
     ]);
