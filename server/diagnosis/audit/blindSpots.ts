@@ -89,7 +89,7 @@ export function findBlindSpots(
 
   if (missed.length > 0) {
     spots.push({
-      sentence: `The API server counted lists from etcd that this log lacks: ${missed.join(', ')}.`,
+      sentence: `Since its start, the API server has counted lists from etcd: ${missed.join(', ')}. They are from another time than this ${input}, or were not logged.`,
     });
   }
 

@@ -15,7 +15,7 @@ import { refusalAdvice } from '#selectors/language/selectors/selectorAdvice';
 import { tokenAdvice } from '#selectors/language/query/repairToken';
 import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
 import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
-import { reasonById, reasonOfLine } from '#diagnosis/reasons/findReason';
+import { reasonById, reasonOfLine, withOwner } from '#diagnosis/reasons/findReason';
 import type { Reason, StatedReason } from '#diagnosis/reasons/model';
 import { readField } from './cleanPaste';
 import { findApiUri, findRequest, requestText, targetText } from './namedRequest';
@@ -37,7 +37,7 @@ const REQUEST_CAUSE = /\b(?:Get|Put|Post|Patch|Delete) "https?:[^"]+": (.+)/;
 const OBJECT = /(?:\{ ?"|\bmap\[).*/;
 const DISCOVERY = /\/(?:apis?|version)\?timeout=\d/;
 /** The watch cache logs as an informer does. */
-export const CACHER = /\bcacher(?: \(|\.go)/;
+const CACHER = /\bcacher(?: \(|\.go)/;
 const QUOTED_SELECTORS = /that match label selector "(.*?)", field selector "(.*?)": /;
 const REFUSED_OPTION =
   /(resourceVersionMatch|sendInitialEvents)(?=: Forbidden|: Unsupported| value)|invalid (resource version|timeout)/i;
@@ -68,7 +68,7 @@ export function reasonOfUnknownCause(line: string): StatedReason | undefined {
 
   // Many programs use the words of some causes, so the table knows them only after an informer's.
   const known = reasonOfLine(`failed to list *v1.Object: ${message}`);
-  if (known) return { ...known, name: '' };
+  if (known) return withOwner({ ...known, name: '' }, line);
 
   const quoted = truncate(cellText(maskMessage(message.replace(OBJECT, '…'))), MAX_CAUSE_LENGTH);
   const informer = CACHER.test(line) ? 'the watch cache' : 'an informer';
@@ -85,7 +85,7 @@ export function reasonOfUnknownCause(line: string): StatedReason | undefined {
       ? 'Look earlier in its log for why it stopped.'
       : "Send the same request with kubectl, as the same account, and read the API server's log of that time.",
   };
-  return { reason, name: '' };
+  return withOwner({ reason, name: '' }, line);
 }
 
 /** Says what the error means for the informer that logged these lines. Empty if none did. */

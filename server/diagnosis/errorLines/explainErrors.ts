@@ -10,8 +10,9 @@ import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
 import { isOwnRequest } from '#diagnosis/audit/log/loggedRequest';
 import { askedTimeoutMs } from '#diagnosis/audit/log/timeLimit';
 import {
-  chooseAdvice,
+  ADVISES_CLIENT,
   detailedTitle,
+  fittedReason,
   reasonById,
   reasonOfAnswer,
   reasonOfCheck,
@@ -24,7 +25,6 @@ import { describeMeasurements } from './describeMeasurements';
 import {
   adviseField,
   adviseRequest,
-  CACHER,
   informerText,
   reasonOfUnknownCause,
   subjectText,
@@ -50,14 +50,10 @@ const MAX_LINE_LENGTH = 4000;
 const MAX_MEASURED_ENTRIES = 5000;
 const MAX_LINES_OF_REASON = 200;
 const SLOW_STEP_MS = 1000;
-/** The advice of these reasons is for the author of a client. */
-const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
 /** The reasons of 401, and of a read's 403. */
 export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
 const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
-const STORE_LESS =
-  'The watch cache itself reads, and no setting changes its pages. Store fewer or smaller objects: "etcd-list usage" shows what is large. Or upgrade to Kubernetes 1.37 and etcd 3.7, where RangeStream fills the cache in small chunks.';
 
 const plainLine = (whole: string): string =>
   unescapeQuotes(withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH))).trim();
@@ -165,8 +161,8 @@ function findReasons(entries: readonly PastedEntry[]): { found: StatedReason; li
     for (const found of stated.length > 0
       ? stated
       : [step ?? reasonOfUnknownCause(text) ?? []].flat()) {
-      // A harmless quoted cause must not hide another one, which has the same id.
-      const key = `${found.reason.id} ${rankOf(found)}`;
+      // A harmless quoted cause, or the server's own line, must not hide another one with the same id.
+      const key = `${found.reason.id} ${rankOf(found)} ${fittedReason(found).fault}`;
       const known = reasons.get(key) ?? { found, lines: [] };
       if (known.lines.length < MAX_LINES_OF_REASON) known.lines.push(text);
       reasons.set(key, known);
@@ -234,7 +230,7 @@ export function describeError(
   lines: readonly string[],
   all = lines,
 ): ExplainedError {
-  const { reason } = found;
+  const reason = fittedReason(found);
   const { id, fault, isHarmless } = reason;
 
   // Drop a name that masking would hide, since it may be a credential.
@@ -251,7 +247,6 @@ export function describeError(
   const ofInformer = isTooSlow ? `${holdLess} If small requests fail too, check etcd.` : undefined;
   const ofRequest = adviseRequest(id, lines[0] ?? '');
   const advice = id === 'unsupported-field' ? adviseField(name, all) : (ofRequest ?? ofInformer);
-  const isCacheFill = id === 'reply-too-large' && lines.every((line) => CACHER.test(line));
   const [ownLimit, raise] = (TIMEOUTS.includes(id) && judgeOwnTimeout(commonUri(lines))) || [];
   return {
     reason: id,
@@ -259,7 +254,7 @@ export function describeError(
     fault,
     summary: asSentence(summary),
     meaning: `${ownLimit ?? found.meaning ?? reason.meaning} ${informer}`.trim(),
-    advice: isCacheFill ? STORE_LESS : (raise ?? advice ?? chooseAdvice(found)),
+    advice: raise ?? advice ?? reason.advice,
   };
 }
 

@@ -46,8 +46,8 @@ export interface StatedCause {
   readonly symptom: Symptom | undefined;
   /** How many log lines state the reason, not counting the answers to requests. */
   readonly lines: number;
-  /** How many of `lines` are notes on writes that a webhook let through unchecked. */
-  readonly unchecked?: number;
+  /** The notes among `lines` on writes that a webhook let through unchecked. */
+  readonly unchecked?: readonly CountedRow[];
   readonly episode: Episode;
   /** Other reasons that the input states for the same fault. */
   readonly effects: readonly StatedReason[];
@@ -121,7 +121,7 @@ function findCauses(
     const causeOf = (symptom: Symptom | undefined, run: readonly CountedRow[]): StatedCause => {
       const stated = mergeStated([...run, ...(symptom?.rows ?? [])], reason);
       const episode = symptom?.episode ?? episodeOf(run, input);
-      const unchecked = countOf(run.filter((row) => allLines.has(row) && wasServed(row)));
+      const unchecked = run.filter((row) => allLines.has(row) && wasServed(row));
       return { ...statedCause(stated, episode, symptom, countOf(run)), unchecked };
     };
 
@@ -214,9 +214,14 @@ function kindOf(rows: readonly CountedRow[]): Symptom['kind'] {
 export const harmsNoRequest = ({ stated, symptom }: StatedCause): boolean =>
   symptom === undefined && stated.meaning === FAILS_OPEN && stated.detail !== NO_ANSWER_IN_TIME;
 
+/** Whether a fault such as a full etcd began only after this trouble, and so cannot explain it. */
+export const beginsAfter = ({ stated, episode }: StatedCause, trouble: Episode): boolean =>
+  stated.reason.isSudden === true && trouble.since < episode.since - TIME_SLACK_MS;
+
 /** Whether `cause` is also why these requests suffer, although they do not say so. */
 export function explains(cause: StatedCause, symptom: Symptom): boolean {
   if (cause.symptom === symptom || logsEachFailure(cause, symptom)) return true;
+  if (beginsAfter(cause, symptom.episode)) return false;
 
   // A webhook or an API would be named in an error that comes at once, so only etcd explains it.
   const failsAtOnce = symptom.kind === 'failing' && symptom.meanMs < OBJECTIVE_MS.object;
@@ -280,7 +285,7 @@ export function fewVictims({ stated, symptom }: StatedCause): Traffic[] {
 function isEffectOf(effect: StatedCause, cause: StatedCause): boolean {
   const [{ fault }, name] = [effect.stated.reason, effect.stated.name];
   const causeFault = cause.stated.reason.fault;
-  if (causeFault === 'client') return false;
+  if (causeFault === 'client' || beginsAfter(cause, effect.episode)) return false;
 
   // The same name means the same fault, except for a watch cache, whose name may be a revision.
   if (fault === causeFault && name !== '' && fault !== 'watchCache') {

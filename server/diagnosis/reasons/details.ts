@@ -95,3 +95,14 @@ export const QUOTA_DETAILS: readonly Detail[] = [[/must specify/, 'request or li
 export const NODE_DETAILS: readonly Detail[] = [
   [/no relationship found between node/, 'no Pod there uses the object'],
 ];
+
+const OWN_READ =
+  "The API server's own watch cache logged this while it read etcd, and it tries again. No client sent that request.";
+const OWN_COMPACTION =
+  'The API server logged this while it compacted etcd, and it tries again later. No client sent that request.';
+
+/** The lines that the API server logs about its own requests, and their meanings. */
+export const OWN_LINES: readonly Detail[] = [
+  [/\bcacher(?: \(|\.go:\/)/, OWN_READ],
+  [/\bcompact\.go:\d/, OWN_COMPACTION],
+];

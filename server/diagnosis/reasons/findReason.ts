@@ -1,8 +1,8 @@
 /** Looks up the words of an input in the table of reasons. */
 import { BUILT_IN_GROUPS } from '#engine/kube/resources/builtIn';
 import { withPlainCharacters } from '#common/input/typography';
-import { ANSWERED } from './details';
-import type { ClientWords, Reason, StatedReason } from './model';
+import { ANSWERED, OWN_LINES } from './details';
+import type { ClientWords, Fault, Reason, StatedReason } from './model';
 import { REASONS } from './reasons';
 
 /** Only this much of a text is searched. A longer one is an object or a stack trace. */
@@ -36,12 +36,39 @@ export function detailedTitle(
 }
 
 /** The advice for a stated reason. Only a connection error casts doubt on a webhook's address or certificate. */
-export function chooseAdvice({ reason, detail }: StatedReason): string {
+function chooseAdvice({ reason, detail }: StatedReason): string {
   if (reason.webhook === undefined || detail === undefined) return reason.advice;
 
   return detail === ANSWERED
     ? 'Read the answer in the message, and the log of the webhook or of a proxy in front of it.'
     : 'Check the server of the webhook, its address and its certificate.';
+}
+
+/** The advice of these reasons is for the author of a client. */
+export const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
+
+/** Advice for the API server's own requests, by reason. Nobody can change their options. */
+const OWN_ADVICE: Readonly<Record<string, string>> = {
+  'reply-too-large':
+    'gRPC carries at most 2 GiB, and no setting changes the cache\'s pages. Store fewer or smaller objects: "etcd-list usage" shows what is large. Or upgrade to Kubernetes 1.37 and etcd 3.7, where RangeStream fills the cache in small chunks.',
+  'etcd-access-denied': "Check the API server's --etcd-certfile, and which keys its role may read.",
+};
+const CHECK_ETCD = "If it repeats, check the API server's CPU, and etcd's log of that time.";
+
+/** Says whose line it is, if the API server logged a client's error about a request of its own. */
+export function withOwner(found: StatedReason, line: string): StatedReason {
+  const meaning = OWN_LINES.find(([part]) => part.test(line))?.[1];
+  return meaning && ADVISES_CLIENT.includes(found.reason.fault) ? { ...found, meaning } : found;
+}
+
+/** The reason, with the fault and the advice that fit what was stated. */
+export function fittedReason(found: StatedReason): Reason {
+  const { reason } = found;
+  const [, meaning] = OWN_LINES.find(([, words]) => words === found.meaning) ?? [];
+  if (meaning === undefined) return { ...reason, advice: chooseAdvice(found) };
+
+  const { nextStep: _, ...rest } = reason;
+  return { ...rest, fault: 'apiServer', meaning, advice: OWN_ADVICE[reason.id] ?? CHECK_ETCD };
 }
 
 export const reasonById = (id: string): Reason | undefined =>
@@ -93,8 +120,8 @@ export function reasonOfLine(text: string): StatedReason | undefined {
 
   // The space keeps `^` from matching: any program may have written the line.
   const found = findMatch(` ${plain}`, ({ message, line }) => [message, line]);
-  if (found?.reason.id === 'cache-not-ready') return causeOfFailedFill(plain) ?? found;
-  if (found !== undefined) return found;
+  const cause = found?.reason.id === 'cache-not-ready' ? causeOfFailedFill(plain) : undefined;
+  if (found !== undefined) return withOwner(cause ?? found, plain);
 
   // `findMatch` cuts off the value that a validation error echoes, and these patterns need it.
   const reason = REASONS.find(({ invalidValue }) => invalidValue?.test(plain));

@@ -79,6 +79,8 @@ export interface Reason {
   readonly storedKey?: RegExp;
   /** A client's load can also cause this reason. */
   readonly mayBeLoad?: true;
+  /** It begins with the first refusal, so it explains no earlier trouble. */
+  readonly isSudden?: true;
   /** Healthy clusters log this too, so it is a finding only if it is frequent. */
   readonly isHarmless?: true;
   /** This many requests or lines make a finding. Default: as for any other symptom. */

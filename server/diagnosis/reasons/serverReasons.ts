@@ -15,6 +15,18 @@ export const SERVER_REASONS: readonly Reason[] = [
     advice: 'If it repeats, check etcd. "etcd-list usage" shows whether the resource is large.',
   },
   {
+    id: 'cache-differs',
+    fault: 'watchCache',
+    line: /Cache consistency check failed(?:.{0,600}?\bresource"?[=:] ?"([\w.-]+)")?/,
+    minCount: 1,
+    title: (name) => `the watch cache${name && ` of ${name}`} differs from etcd`,
+    meaning:
+      'The API server compared them at one revision. Its lists and watches may have stale or missing objects.',
+    advice:
+      'If it repeats, restart that API server, which fills its cache again. If it comes back, compare the members of etcd with "etcdctl endpoint hashkv --cluster".',
+    nextStep: 'If it repeats, restart that API server, which fills its cache again.',
+  },
+  {
     id: 'cache-stalled',
     fault: 'watchCache',
     line: /Error getting keys.{0,40}?Too large resource version: \d+, current: (\d+)/,

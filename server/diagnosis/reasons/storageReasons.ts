@@ -11,6 +11,7 @@ export const STORAGE_REASONS: readonly Reason[] = [
   {
     id: 'etcd-full',
     fault: 'etcd',
+    isSudden: true,
     message: /database space exceeded/,
     // etcd logs the request that disarms an alarm too.
     line: /etcdserver: no space(?! left)|exceeded backend quota|"alarm raised".{0,9}"alarm":\s?"NOSPACE"|alarm NOSPACE raised|ALARM NOSPACE|(?<!DEACTIVATE\s{1,2})memberID:\d+\s{1,2}alarm:NOSPACE/,
@@ -26,6 +27,7 @@ export const STORAGE_REASONS: readonly Reason[] = [
   {
     id: 'etcd-corrupt',
     fault: 'etcd',
+    isSudden: true,
     message: /etcdserver: corrupt cluster/,
     line: /"msg":\s?"(?:found hash mismatch",\s?"revision-1"|Detected compaction hash mismatch)|"alarm raised".{0,9}"alarm":\s?"CORRUPT"|alarm CORRUPT raised|(?:ALARM|alarm activated:) CORRUPT|(?<!DEACTIVATE\s{1,2})memberID:\d+\s{1,2}alarm:CORRUPT/,
     minCount: 1,

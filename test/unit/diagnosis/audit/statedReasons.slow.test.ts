@@ -327,6 +327,16 @@ describe('a log without requests', () => {
   });
 });
 
+it("does not put an error of the API server's own watch cache down to a client", async () => {
+  const error = 'storage/cacher.go:/pods: The provided continue parameter is too old';
+  const lines = times(12, (i) => `W0506 10:00:${10 + i}.000000       1 reflector.go:561] ${error}`);
+  const { findings } = await audit(lines);
+  expect(findings).toMatchObject([
+    { title: 'The paged list outlasts compaction', program: 'kube-apiserver' },
+  ]);
+  expect(findings[0]?.nextStep).toContain("check the API server's CPU");
+});
+
 it("keeps a failing check of the watch cache as a finding, and as the server's fault", async () => {
   const error = '"Cache consistency check error" err="context deadline exceeded" resource="nests"';
   const lines = times(12, (i) => `E0506 10:00:${10 + i}.000000       1 delegator.go:337] ${error}`);

@@ -89,3 +89,47 @@ describe('a panic of bbolt', () => {
     expect(explainLoggedError(code)).toBeUndefined();
   });
 });
+
+describe("an error about the API server's own request", () => {
+  const HEADER = 'E0302 09:00:01.000000       1';
+  const COMPACTED = 'etcdserver: mvcc: required revision has been compacted';
+  const FILL =
+    'cacher.go:470] cacher (pods): unexpected ListAndWatch error: failed to list *core.Pod:';
+  const REFLECTOR = 'reflector.go:561] storage/cacher.go:/pods: failed to list *core.Pod:';
+  const errorsOf = (...lines: string[]) =>
+    explainPaste(lines.map((line) => `${HEADER} ${line}`).join('\n')).errors;
+
+  it.each([
+    [
+      `compact.go:207] etcd: endpoint ([https://a:2379]) compact failed: ${COMPACTED}`,
+      /compacted etcd/,
+      /etcd's log/,
+    ],
+    [`${FILL} The provided continue parameter is too old`, /own watch cache/, /etcd's log/],
+    [`${FILL} grpc: message too large (5100000000 bytes)`, /own watch cache/, /Store fewer/],
+    [`${FILL} etcdserver: permission denied`, /own watch cache/, /--etcd-certfile/],
+    [`${REFLECTOR} too old resource version: 5 (9)`, /own watch cache/, /etcd's log/],
+    [`${REFLECTOR} a new cause`, /own watch cache/, /etcd's log/],
+  ])('says whose line it is, and advises no client: %s', (line, meaning, advice) => {
+    expect(errorsOf(line)).toMatchObject([
+      {
+        fault: 'apiServer',
+        meaning: expect.stringMatching(meaning) as string,
+        advice: expect.stringMatching(advice) as string,
+      },
+    ]);
+  });
+
+  it.each([
+    [`compact.go:207] compact failed: etcdserver: no leader`, 'etcd'],
+    ['cacher.go:900] Forcing pods watcher close due to unresponsiveness: key: "/pods"', 'client'],
+    [`reflector.go:561] failed to list *v1.Pod: ${COMPACTED}`, 'client'],
+  ])('keeps the fault of %s', (line, fault) => {
+    expect(errorsOf(line)).toMatchObject([{ fault }]);
+  });
+
+  it("does not hide a client's line with the same error", () => {
+    const errors = errorsOf(`compact.go:207] ${COMPACTED}`, `main.go:7] ${COMPACTED}`);
+    expect(errors.map(({ fault }) => fault)).toEqual(['apiServer', 'client']);
+  });
+});

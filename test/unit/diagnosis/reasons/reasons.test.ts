@@ -148,6 +148,7 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['several-autoscalers', '', line('pods by selector app=kiln are controlled by multiple HPAs: [shop/a shop/b]')],
   ['several-autoscalers', '', line('  ScalingActive  False   AmbiguousSelector')],
   ['cache-stalled', '61', line('"Error getting keys" err="Timeout: Too large resource version: 70, current: 61"')],
+  ['cache-differs', 'pods', line('E0302 delegator.go:345] "Cache consistency check failed" group="" resource="pods" resourceVersion="7001" etcdDigest="1a2b" cacheDigest="8b7a"')],
   ['cache-check-fails', 'nests', line('"Cache consistency check error" err="failed calculating cache digest: Timeout: Too large resource version: 70, current: 61" group="" resource="nests"')],
   ['flow-control', '', line('Waited for 1.0s, retries: 1, retry-after: 1s - retry-reason: due to server-side throttling, FlowSchema UID: "f" - request: GET:https://10.0.0.1/api')],
   ['flow-control', '', status(429, '/api/v1/pods')],

@@ -1,6 +1,6 @@
 /** The texts are those of `webhook_converter.go`, the admission dispatchers and client-go. */
 import { expect, it } from 'vitest';
-import { chooseAdvice, detailedTitle, reasonOfLine } from '#diagnosis/reasons/findReason';
+import { detailedTitle, fittedReason, reasonOfLine } from '#diagnosis/reasons/findReason';
 
 const CONVERSION = 'conversion webhook for example.com/v1, Kind=Gadget';
 const ADMISSION = 'Internal error occurred: failed calling webhook "a.b":';
@@ -19,7 +19,7 @@ const CALLS = [
 function read(text: string): { id: string; title: string; advice: string } {
   const found = reasonOfLine(text)!;
   const title = detailedTitle(found, found.name);
-  return { id: found.reason.id, title, advice: chooseAdvice(found) };
+  return { id: found.reason.id, title, advice: fittedReason(found).advice };
 }
 
 function expectAnswer(text: string): void {
