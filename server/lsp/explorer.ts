@@ -6,8 +6,7 @@ import { prefixEnd, utf8, nextKey } from '#common/cluster/bytes';
 import { cellText } from '#common/text/escape';
 import { countNamespaces } from '#engine/sources/usage/namespaces';
 import { sampleSize } from '#engine/sources/usage/sampleSize';
-import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
-import { nearestVersion } from '#engine/store/cache/versions/version';
+import { isCachedOnRelease } from '#engine/store/cache/versions/serverDescription';
 import type { StoredResource } from '#protocol/messages/explorer';
 import type { OpenConnection } from './connections/openConnection';
 import { unlessAborted } from './failures';
@@ -58,8 +57,8 @@ function markUncached(
   stored: readonly StoredResource[],
   { serverDescription }: OpenConnection,
 ): StoredResource[] {
-  const version = nearestVersion(serverDescription.version ?? '');
+  const { version } = serverDescription;
   return stored.map((each) =>
-    isCachedByDefault(each.resource, version) ? each : { ...each, isUncached: true },
+    isCachedOnRelease(each.resource, version) ? each : { ...each, isUncached: true },
   );
 }

@@ -7,6 +7,7 @@ import { fieldSelectorOf, requirementText } from '#engine/kube/selectors/index';
 import { parseFilters, type ListRequest } from '#engine/lists/request';
 import { cacheLimit } from '#engine/store/cache/firstSource';
 import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
+import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
 import type { Receipt } from '#engine/store/interfaces';
 import type { JoinedLists, ListsCost } from '#protocol/messages/serve';
 import { MAX_LIST_GROUPS } from './limits';
@@ -66,7 +67,8 @@ export function summarizeList(list: ClientList, { requests, total }: Receipt): J
   const { namespace, labelSelector, fieldSelector, shardSelector = '', limit } = request;
   const hasLimit = limit > 0n && !list.isWatch;
   const limitText = hasLimit ? String(limit) : 'none';
-  const isFromCache = isCachedByDefault(target.groupResource) && request.continueToken === '';
+  const isFromCache =
+    isCachedByDefault(target.groupResource, NEWEST_VERSION) && request.continueToken === '';
   return {
     resource: target.name,
     selection: { namespace, labelSelector, fieldSelector, shardSelector },

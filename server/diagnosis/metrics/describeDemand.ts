@@ -10,6 +10,7 @@ import { realChangesText } from '#diagnosis/questions/realChangesText';
 import { countOf, isMostOf, meanMs } from '#diagnosis/questions/rows';
 import { CALM_MS, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
+import { kindPlural } from '#explain/answer/figureText';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { listWork } from './listWork';
 import type { DescribedFinding, ServerGroup } from './model';
@@ -161,7 +162,10 @@ export function describeWaste(load: ResourceLoad, group: ServerGroup): Described
     nextStep: bypassStep(clients, group.facts),
     kind,
     sentence: `Lists of ${row.resource} fetched ${keysText(row)} from etcd to return ${thousands(returned)}: ${cause}.`,
-    advice: [bypassAdvice(clients, load, group.facts), ...etcdVerdictText(clients).advice.slice(1)],
+    advice: [
+      bypassAdvice(clients, load, group.facts),
+      ...etcdVerdictText({ ...clients, version: group.facts.version }).advice.slice(1),
+    ],
   };
 }
 
@@ -174,10 +178,10 @@ function bypassStep({ resource, hasNamespace }: EtcdLists, { version }: ServerFa
     return 'Use an informer, or list with resourceVersion=0 if slightly stale data will do.';
   }
 
-  // Events have no watch cache, so resourceVersion=0 would not help.
+  // Without a watch cache, resourceVersion=0 would not help.
   return hasNamespace
     ? 'Watch instead of listing again.'
-    : 'List the Events of one namespace, or watch instead of listing again.';
+    : `List the ${kindPlural(resource) ?? resource} of one namespace, or watch instead of listing again.`;
 }
 
 const UNCACHED = {

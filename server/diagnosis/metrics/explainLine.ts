@@ -9,6 +9,7 @@ import { countFault, SampleError, SampleParser, type Sample } from '#engine/scra
 import type { ApiRequests } from '#engine/scrape/apiRequests';
 import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
 import { resourceLoads, type ResourceLoad } from '#engine/scrape/resourceLoads';
+import { NEWEST_VERSION } from '#protocol/kubernetes';
 import { ratio } from './verdict';
 import { cacheVerdictText, judgeEtcdLists, type VerdictText } from './verdictText';
 
@@ -265,7 +266,8 @@ function besideOf(
   const load = loads.find(({ etcd }) => etcd?.all.resource === resource);
   if (load?.etcd === undefined) return undefined;
 
-  const { words } = judgeEtcdLists(load.etcd.clients, load.own);
+  // One resource's lines do not show the version.
+  const { words } = judgeEtcdLists({ ...load.etcd.clients, version: NEWEST_VERSION }, load.own);
   return { beside: etcdText(load.etcd.all), words };
 }
 

@@ -7,6 +7,7 @@ import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
 import { pluralOfPrefix } from '#engine/scrape/resourceNames';
 import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
 import type { KubernetesVersion } from '#engine/store/cache/versions/version';
+import { kindPlural } from '#explain/answer/figureText';
 import {
   cacheVerdict,
   etcdListVerdict,
@@ -41,9 +42,9 @@ export interface VerdictText {
   readonly advice: readonly string[];
 }
 
-/** A resource's lists, and the version of their server if we know it. */
+/** A resource's lists, and the version of their server. */
 export interface JudgedLists extends EtcdLists {
-  readonly version?: KubernetesVersion;
+  readonly version: KubernetesVersion;
 }
 
 /** Judges what clients read from etcd, and names the server's own reads. */
@@ -147,10 +148,10 @@ function adviceOf(verdict: EtcdListVerdict, of: JudgedLists): string[] {
   ];
 }
 
-/** Advice for lists that read etcd instead of the watch cache. Only events have no watch cache by default (rule C1). */
+/** Advice for lists that read etcd instead of the watch cache. Some resources have none (rule C1). */
 export function cacheAdvice({ resource, hasNamespace, version }: JudgedLists): string {
   if (!isCachedByDefault(resource, version)) {
-    return `Events have no watch cache by default, so every list reads etcd. ${hasNamespace ? 'Watch' : 'List one namespace, or watch'} instead of listing again.`;
+    return `${kindPlural(resource) ?? resource} have no watch cache by default, so every list reads etcd. ${hasNamespace ? 'Watch' : 'List one namespace, or watch'} instead of listing again.`;
   }
 
   return 'Find out why these lists bypass the watch cache. Common causes: an exact resourceVersion, old continue tokens, a cache that is off or not ready, Kubernetes before 1.31, or an old etcd (3.4 before 3.4.31, 3.5 before 3.5.13). If slightly stale data will do, list with resourceVersion=0, or use an informer.';

@@ -10,7 +10,7 @@ import type { PreparedList } from '#engine/lists/prepare';
 import { plainRequest } from '#engine/lists/request';
 import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
 import {
-  isCachedByDefault,
+  isCachedOnRelease,
   type ServerDescription,
 } from '#engine/store/cache/versions/serverDescription';
 import { isEtcdFailure, failureOf } from '../failures';
@@ -392,7 +392,7 @@ const isEvents = ({ path }: ListTarget): boolean => path === '/events';
 
 function lacksWatchCache(target: ListTarget, server: ServerDescription): boolean {
   return (
-    !isCachedByDefault(target.groupResource) ||
+    !isCachedOnRelease(target.groupResource, server.version) ||
     server.watchCache === false ||
     server.watchCacheSizes?.get(target.name) === 0
   );

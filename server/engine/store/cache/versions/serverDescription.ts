@@ -3,7 +3,7 @@ import { qualifiedName, type GroupResource } from '#common/cluster/groupResource
 import type { Scrape } from '#engine/scrape/model';
 import type { StoredObjects } from '#engine/scrape/storedCounts';
 import { capabilitiesOf } from './capabilities';
-import { KUBERNETES_VERSIONS, type KubernetesVersion } from './version';
+import { KUBERNETES_VERSIONS, nearestVersion, type KubernetesVersion } from './version';
 
 /** An answer and how we know it; without an answer, why it is unknown. */
 export interface Fact {
@@ -46,11 +46,21 @@ export interface ServerDescription {
   readonly scrape?: Scrape | undefined;
 }
 
-/** Whether a resource has a watch cache by default, as all but Events do. Without a version, the oldest decides. */
+/** Whether a resource has a watch cache by default, as all but Events do. */
 export function isCachedByDefault(
   resource: GroupResource | string,
-  version: KubernetesVersion = KUBERNETES_VERSIONS[0],
+  version: KubernetesVersion,
 ): boolean {
   const name = typeof resource === 'string' ? resource : qualifiedName(resource);
   return !capabilitiesOf(version).uncachedResources.includes(name);
+}
+
+/** The same for a server's release, such as `v1.34.3`. If that is unknown, every version must cache the resource. */
+export function isCachedOnRelease(
+  resource: GroupResource | string,
+  release: string | undefined,
+): boolean {
+  const version = nearestVersion(release ?? '');
+  const versions = version === undefined ? KUBERNETES_VERSIONS : [version];
+  return versions.every((each) => isCachedByDefault(resource, each));
 }
