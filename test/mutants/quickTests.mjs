@@ -1,105 +1,137 @@
 // Runs files of `npm test` on source that has switches. The working tree stays as it is.
+// A trial is one run of one file: `{ file, off, tests, testTimeout }`. `off` is a condition's ID, and
+// `tests` limits it to some of the file's tests.
 import { join, relative, sep } from 'node:path';
 import { loadConfigFromFile } from 'vite';
 import { BaseSequencer, createVitest } from 'vitest/node';
 import { root } from '../../scripts/setup.mjs';
 import { PROJECTS } from '../coverage/floors.mjs';
-import { addSwitches, sourceFiles } from './conditions.mjs';
+import { addSwitches } from './conditions.mjs';
+
+/** A file hangs if it takes this much longer than twice the limit of one test. */
+const LOAD_LIMIT_MS = 60_000;
 
 const fromRoot = (path) => relative(root, path).replaceAll(sep, '/');
-const hasSwitches = (path) => sourceFiles.includes(fromRoot(path));
+const trialNumberOf = (path) => /\?trial=(\d+)$/.exec(path)?.[1];
 
-const switches = {
-  name: 'condition-switches',
-  enforce: 'pre',
-  transform: (source, path) => (hasSwitches(path) ? addSwitches(fromRoot(path), source) : null),
-  // Shares the module cache with `npm test`, except for the files that get switches.
-  api: { vitest: { experimental: { ignoreFsModuleCache: true } } },
-  configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
-    defineKey(({ id }) => (hasSwitches(id) ? false : undefined));
-  },
-};
-
-class GivenOrder extends BaseSequencer {
-  sort = (files) => Promise.resolve(files);
+function switchesPlugin(conditions) {
+  const ids = new Set(conditions.map(({ id }) => id));
+  const files = new Set(conditions.map(({ file }) => file));
+  const hasSwitches = (path) => files.has(fromRoot(path));
+  return {
+    name: 'condition-switches',
+    enforce: 'pre',
+    transform: (code, path) => (hasSwitches(path) ? addSwitches(fromRoot(path), code, ids) : null),
+    // Shares the module cache with `npm test`, except for trials and the files that get switches.
+    api: { vitest: { experimental: { ignoreFsModuleCache: true } } },
+    configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
+      defineKey(({ id }) => (hasSwitches(id) || trialNumberOf(id) ? false : undefined));
+    },
+  };
 }
 
-async function startVitest(reporter) {
+/** Files of one project share a process only if they follow each other. */
+class ByProject extends BaseSequencer {
+  sort = (files) =>
+    Promise.resolve(files.toSorted((a, b) => a.project.name.localeCompare(b.project.name)));
+}
+
+async function startVitest(conditions, reporter) {
   process.env.TEST_SIZE = 'quick';
   process.env.NODE_ENV ??= 'test';
   const configFile = join(root, 'vitest.config.mts');
   const { config } = await loadConfigFromFile({ command: 'serve', mode: 'test' }, configFile);
   const projects = config.test.projects
-    .filter(({ test }) => PROJECTS.includes(test.name))
+    .filter(({ test }) => [...PROJECTS, 'page'].includes(test.name))
     .map(({ test }) => ({
-      plugins: [switches],
-      test: { ...test, setupFiles: [join(import.meta.dirname, 'switch.mjs'), test.setupFiles] },
+      plugins: [switchesPlugin(conditions)],
+      test: {
+        ...test,
+        setupFiles: [join(import.meta.dirname, 'switch.mjs'), test.setupFiles],
+      },
     }));
-  const test = { ...config.test, projects, maxWorkers: 1, sequence: { sequencer: GivenOrder } };
+  const test = { ...config.test, projects, maxWorkers: 1, sequence: { sequencer: ByProject } };
   const options = { root, config: false, watch: false, reporters: [reporter] };
   const vitest = await createVitest('test', options, { test });
   await vitest.standalone();
   return vitest;
 }
 
+function resultOf(module) {
+  const [failed] = module.children.allTests('failed');
+  const reason = failed?.name ?? module.errors()[0]?.message ?? 'a hook fails';
+  return {
+    failure: module.ok() ? undefined : reason,
+    ms: Math.round(module.diagnostic().duration),
+    wasTrue: module.meta().wasTrue ?? {},
+  };
+}
+
 /** With filters, only the files that have one of them in their path. */
-export async function openQuickTests(filters) {
-  let listener = {};
-  const vitest = await startVitest({
-    onTestModuleQueued: (module) => listener.onFile?.(fromRoot(module.moduleId)),
-    onTestCaseResult: (test) => listener.onTest?.(test),
-    onTestModuleEnd: (module) => listener.onFileEnd?.(module),
+export async function openQuickTests(conditions, filters) {
+  let listener;
+  const vitest = await startVitest(conditions, {
+    onTestModuleQueued: (module) => listener.onStart(trialNumberOf(module.moduleId)),
+    onTestModuleEnd: (module) => listener.onEnd(trialNumberOf(module.moduleId), module),
   });
   const found = await vitest.globTestSpecifications(filters);
   const specifications = new Map(found.map((each) => [fromRoot(each.moduleId), each]));
 
-  function run(files, switchedOff, newListener) {
-    listener = newListener;
-    vitest.provide('switchedOff', switchedOff);
-    return vitest.runTestSpecifications(files.map((file) => specifications.get(file)));
+  /** The query makes each trial a module of its own, while all share the loaded source. */
+  function specificationOf({ file }, number) {
+    const { project, moduleId } = specifications.get(file);
+    return project.createSpecification(`${moduleId}?trial=${number}`);
   }
 
-  /** Runs the files with nothing switched off, and reports which conditions were true in each. */
-  async function survey(files, onResult) {
-    const { unhandledErrors } = await run(files, '', {
-      onFileEnd: (module) =>
-        onResult(fromRoot(module.moduleId), {
-          passed: module.ok(),
-          ms: Math.round(module.diagnostic().duration),
-          wasTrue: Object.keys(module.meta().wasTrue ?? {}),
-        }),
-    });
-    if (unhandledErrors.length > 0) {
-      throw new Error(`The tests fail with nothing switched off: ${unhandledErrors[0].message}`);
-    }
-  }
-
-  /** Says what failed first with this condition switched off. Undefined if all files pass. */
-  async function firstFailure(files, id, timeLimitMs) {
-    let failure;
+  /** Adds to `results` until a trial hangs or ends its process. */
+  async function runUntilStuck(trials, results) {
+    const begun = new Set();
     let timer;
-    const stop = (reason) => {
-      if (failure !== undefined) return;
-      failure = reason;
+    let isStopped = false;
+    const stop = () => {
+      isStopped = true;
+
       // The second call ends the worker, even in an endless loop.
       void vitest.cancelCurrentRun('test-failure');
       void vitest.cancelCurrentRun('test-failure');
     };
-    const { unhandledErrors } = await run(files, id, {
-      onFile(file) {
+    listener = {
+      onStart(number) {
+        if (isStopped) return;
+        begun.add(trials[number]);
         clearTimeout(timer);
-        timer = setTimeout(() => stop(`${file} hangs`), timeLimitMs(file));
+        timer = setTimeout(stop, LOAD_LIMIT_MS + 2 * trials[number].testTimeout);
       },
-      onTest(test) {
-        if (!test.ok()) stop(`${fromRoot(test.module.moduleId)}: ${test.name}`);
+      onEnd(number, module) {
+        if (!isStopped) results.set(trials[number], resultOf(module));
       },
-      onFileEnd(module) {
-        if (!module.ok()) stop(`${fromRoot(module.moduleId)} fails`);
-      },
-    });
+    };
+    vitest.provide('trials', trials);
+    vitest.state.clearErrors();
+    const { unhandledErrors } = await vitest.runTestSpecifications(trials.map(specificationOf));
     clearTimeout(timer);
-    return failure ?? unhandledErrors[0]?.message;
+    if (begun.size === 0) throw new Error(`No test started: ${unhandledErrors[0]?.message}`);
+
+    for (const trial of begun) {
+      if (!results.has(trial)) results.set(trial, { failure: 'it hangs, or ends its process' });
+    }
+    for (const { VITEST_TEST_PATH: path, message } of unhandledErrors) {
+      const result = results.get(trials[trialNumberOf(path)]);
+      if (result) result.failure ??= message;
+    }
   }
 
-  return { files: [...specifications.keys()], survey, firstFailure, close: () => vitest.close() };
+  /** Returns the result of each trial: `{ failure, ms, wasTrue }`. */
+  async function run(trials) {
+    const results = new Map();
+    while (results.size < trials.length) {
+      await runUntilStuck(
+        trials.filter((trial) => !results.has(trial)),
+        results,
+      );
+    }
+    return trials.map((trial) => results.get(trial));
+  }
+
+  return { files: [...specifications.keys()], run, close: () => vitest.close() };
 }
