@@ -80,6 +80,8 @@ async function markOfStandIn(
 
   // With the list's selector, etcd could read the whole range. With its start key, no token might follow.
   const exact = { resourceVersion: String(end.resourceVersion), resourceVersionMatch: 'Exact' };
-  const revision = { latest: {}, pinned: exact, any: ANY_REVISION }[kind];
-  return prober.probe({ ...plainRequest(target.name, namespace, 1n), ...PROBE, ...revision });
+
+  // At an exact revision, any selector would take the seats of half the resource.
+  const asked = { latest: PROBE, pinned: exact, any: { ...PROBE, ...ANY_REVISION } }[kind];
+  return prober.probe({ ...plainRequest(target.name, namespace, 1n), ...asked });
 }

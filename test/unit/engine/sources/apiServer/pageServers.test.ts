@@ -73,7 +73,15 @@ async function serve(isCached: IsCached, version = 'v1.34.3', given: Evidence[] 
   const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
   await source.serverVersion(options.signal);
   const facts = gatherFacts([...given, { origin: { kind: 'context' }, version }]);
-  const probes = () => sent.filter((query) => query.get('labelSelector') === PROBE);
+  const isPlainExact = (query: URLSearchParams): boolean =>
+    query.get('resourceVersionMatch') === 'Exact' && !query.has('labelSelector');
+  // After a list with a selector, a request like that is one of our counts.
+  const probes = () =>
+    sent.filter(
+      (query) =>
+        query.get('labelSelector') === PROBE ||
+        (isPlainExact(query) && !sent[0]?.has('labelSelector')),
+    );
   const requestOf = (changed: Partial<ListRequest>): ListRequest => ({
     ...plainRequest('pods', 'web', 20n),
     toEnd: true,
@@ -204,6 +212,12 @@ describe('a run', () => {
       return false;
     });
     expect((await run(APP)).shows).toBe('0 keys, by default');
+  });
+
+  it('probes a later page without a selector, which would take more seats', async () => {
+    const { run, probes } = await serve(QUIET);
+    await run({ limit: 60n });
+    expect(probes().map((query) => query.has('labelSelector'))).toEqual([false]);
   });
 
   it('probes with one row, and never with version 0', async () => {
