@@ -7,7 +7,11 @@ import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
 import { lacksPermission, LockedOutError } from '#engine/sources/apiServer/client/errors';
 import type { Source } from '#engine/sources/source';
 import { serverReport } from '#diagnosis/usage/serverReport';
-import { describeLostGroups, resourceToMeasure } from '#diagnosis/usage/serverVerdict';
+import {
+  describeCountedNamespace,
+  describeLostGroups,
+  resourceToMeasure,
+} from '#diagnosis/usage/serverVerdict';
 import type { ServerUsagePlan } from '../args/usage';
 import { warn, type Context } from '../context';
 import { failAfterAnswer } from '../errors/describeError';
@@ -35,7 +39,8 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
   const usage = await (scrapeFile === undefined
     ? askServer(plan, context)
     : readFile(scrapeFile, context));
-  if (plan.output === 'csv') for (const gap of describeLostGroups(usage)) warn(context, gap);
+  const gaps = [...describeCountedNamespace(usage), ...describeLostGroups(usage)];
+  if (plan.output === 'csv') for (const gap of gaps) warn(context, gap);
   const now = context.clock.now();
   const reported = serverReport(usage, { top, now, isBrief: !verbose });
   const steps = measureSteps(usage, plan, context);
@@ -57,10 +62,12 @@ function measureSteps(usage: ServerUsage, plan: ServerUsagePlan, context: Contex
   const resource = resourceToMeasure(usage);
   if (resource === undefined) return [];
 
+  const scope = usage.namespace === undefined ? [] : ['-n', usage.namespace];
+
   // A saved scrape does not say which context it came from.
   const command =
     plan.scrapeFile === undefined
-      ? sameSourceCommand(['usage', resource], context)
+      ? sameSourceCommand(['usage', resource, ...scope], context)
       : commandLine(['usage', resource, '--context', 'NAME'], context.invocation);
   return [`To measure a resource, run: ${command}`];
 }

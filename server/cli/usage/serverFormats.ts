@@ -23,6 +23,7 @@ export function serverUsageDocument(usage: ServerUsage, now: number) {
   const notes = serverNotes(usage, now);
   return {
     exact: false,
+    ...(usage.namespace !== undefined && { namespace: usage.namespace }),
     verdict: { cause: 'unknown', sentences: [...sentences, ...remarks] },
     findings: findings.map(findingJson),
     remedies: findings.flatMap(({ advice }) => advice).map(remedyJson),

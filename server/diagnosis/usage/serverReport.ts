@@ -129,7 +129,7 @@ function resourceTable(usage: ServerUsage, top: Top): Table<UsageItem> {
         isEstimated: total > 0,
         isCount: total === 0,
       },
-      measure: { resource, namespace: '' },
+      measure: { resource, namespace: usage.namespace ?? '' },
     }),
   });
 }

@@ -33,6 +33,8 @@ export interface ResourceWrites {
 export interface ServerUsage {
   /** The resources by size. Those of unknown size follow by count. */
   readonly rows: readonly ReportedResource[];
+  /** Set if only this namespace was counted, since lists of all were refused. */
+  readonly namespace?: string;
   /** False for a few lines of a scrape, or if the account can count only some resources. */
   readonly hasAllResources: boolean;
   /** The API groups whose resources are missing, since their discovery failed. Untrusted text. */

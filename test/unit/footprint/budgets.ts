@@ -58,6 +58,7 @@ const COUNTED_PODS: ByRole<RegExp> = [/3 of 5.*press Refresh/, /3 of 5/, /3 of 5
 const OFFERS_COUNT = /"offersCount":true/;
 const PANEL_CHOICES: ByRole<RegExp> = [/"pods"/, /"pods".*"shop"/, /"pods".*"shop"/];
 const LARGEST: ByRole<RegExp> = [REFUSED, /Sizes are unknown/, /pods takes about/];
+const COUNTED: ByRole<RegExp> = [/Only namespace shop/, /Sizes are unknown/, /pods takes about/];
 const adminSees = (result: RegExp): ByRole<RegExp> => [REFUSED, REFUSED, result];
 const inTerminal = (line: string) => ({ action: `etcd-list ${line}`, steps: [command(line)] });
 
@@ -331,13 +332,13 @@ const EDITOR: Budget[] = [
     after: [connect],
     steps: [ask('etcdList/overview', { runId: 'run', seconds: 1, mayCountAll: true })],
     most: {
-      requests: [76, 76, 12],
-      refused: [73, 50, 0],
+      requests: [48, 76, 12],
+      refused: [43, 50, 0],
       secrets: [1, 1, 0],
       metrics: [2, 2, 7],
-      keys: [0, 1, 0],
+      keys: [1, 1, 0],
     },
-    shows: LARGEST,
+    shows: COUNTED,
   },
   {
     action: 'show the usage',
@@ -351,13 +352,13 @@ const EDITOR: Budget[] = [
     after: [connect],
     steps: [ask('etcdList/usage', { runId: 'run', isExact: false, mayCountAll: true })],
     most: {
-      requests: [74, 74, 1],
-      refused: [72, 49, 0],
+      requests: [46, 74, 1],
+      refused: [42, 49, 0],
       secrets: [1, 1, 0],
       metrics: 1,
-      keys: [0, 1, 0],
+      keys: [1, 1, 0],
     },
-    shows: LARGEST,
+    shows: COUNTED,
   },
   {
     action: 'show the metrics',
@@ -490,13 +491,13 @@ const COMMANDS: Budget[] = [
   {
     ...inTerminal('usage --yes'),
     most: {
-      requests: [74, 74, 1],
-      refused: [72, 49, 0],
+      requests: [46, 74, 1],
+      refused: [42, 49, 0],
       secrets: [1, 1, 0],
       metrics: 1,
-      keys: [0, 1, 0],
+      keys: [1, 1, 0],
     },
-    shows: [REFUSED, /events 600/, /events 600/],
+    shows: [/Only namespace shop.*events 600/, /events 600/, /events 600/],
   },
   {
     ...inTerminal('overview --interval=1s'),
