@@ -53,6 +53,7 @@ export interface Workbench {
   readonly openSection: (page: string, anchor: string) => Promise<void>;
   runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
   /** Calls `afterDialog` unless it knew the answer without asking. */
+  hasAgreed(params: Params<'hasAgreed'>): boolean;
   confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
   showHistory(subject: Params<'showHistory'>): Promise<void>;
   showRecovery(params: Params<'showRecovery'>, token: CancellationToken): Promise<void>;
@@ -288,6 +289,7 @@ export class Bridge {
       openSetting: ({ id }) => workbench.openSetting(id).then(nothing),
       openCheaperGuide: () =>
         workbench.openSection('explain.md', 'make-a-list-cheaper').then(nothing),
+      hasAgreed: (params) => Promise.resolve(this.setup.workbench.hasAgreed(params)),
       confirmUnlimited: async (params) => ({ yes: await this.confirm(params) }),
     };
   }

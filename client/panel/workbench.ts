@@ -40,6 +40,7 @@ export function createWorkbench(
     runCommand: async (command) => {
       await commands.executeCommand(command);
     },
+    hasAgreed: ({ resource, handle }) => largeReads.hasAgreed(resource, handle),
     confirm: ({ text, resource, fillsCache, handle }, afterDialog) =>
       fillsCache
         ? confirmed(text, 'Fill the watch cache').finally(afterDialog)

@@ -36,6 +36,8 @@ export class Lists {
       resource: string,
       handle: ConnectionHandle,
     ) => Promise<boolean>,
+    private readonly hasAgreed: (resource: string, handle: ConnectionHandle) => boolean = () =>
+      false,
   ) {}
 
   /**
@@ -49,9 +51,11 @@ export class Lists {
   ): Promise<QueryDone> {
     const { server } = this;
     const listId = `${this.session}-query-${++this.count}`;
-    const ended = await checkThenList(query, {
+    const read = { query, extent: follow ? 'all' : 1 } as const;
+    const ended = await checkThenList(read, {
       check: () => server.request('etcdList/check', query, token),
       measure: () => server.request('etcdList/measure', { ...query, handle }, token),
+      hasAgreed: () => Promise.resolve(this.hasAgreed(query.resource, handle)),
       confirm: (text) => this.confirm(text, query.resource, handle),
       isWanted: () => true,
       list: (clearance) => this.list({ listId, query, handle, follow, ...clearance }, hear, token),

@@ -49,7 +49,11 @@ export class Queries {
     const lenses = new ReceiptLenses(lsp, this.runs);
     this.files = new QueryFiles(lsp, cursor);
     this.runner = new QueryRunner({
-      lists: new Lists(lsp, (...question) => setup.largeReads.confirm(...question)),
+      lists: new Lists(
+        lsp,
+        (...question) => setup.largeReads.confirm(...question),
+        (...read) => setup.largeReads.hasAgreed(...read),
+      ),
       runs: this.runs,
       files: this.files,
       contexts: this.contexts,
@@ -65,7 +69,7 @@ export class Queries {
     });
     const renames = workspace.onDidRenameFiles(({ files }) => {
       for (const { oldUri, newUri } of files)
-        this.runs.rename(oldUri.toString(), newUri.toString());
+        {this.runs.rename(oldUri.toString(), newUri.toString());}
     });
     this.subscriptions = [this.runner, lenses, lenses.register(), documents, marks, renames];
   }

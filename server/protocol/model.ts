@@ -355,17 +355,19 @@ export type CommandsParams = TypeOf<typeof CommandsParams>;
 
 /** The size of a read without a limit, or of a watch cache before it is filled. */
 export interface Measure {
-  /** Stored keys below the list's prefix. */
+  /** Stored keys below the list's prefix, from its continue token on. */
   readonly keys: string;
-  /** Estimated from the first keys. */
+  /** Estimated from a sample. */
   readonly bytes: number;
   /** Maximum bytes of a reply or of the cache; -1 for no limit, as for a stream. */
   readonly budget: number;
   readonly streams: boolean;
   /** The source applies the selectors, so the reply may be smaller than `bytes`. */
   readonly isFiltered?: boolean;
-  /** An API server sends these objects, and we search them. */
-  readonly isServedSearch?: boolean;
+  /** The source is an API server. */
+  readonly isServed?: boolean;
+  /** No sample was read, so `bytes` is the most that the objects can have. */
+  readonly isSizeUnknown?: boolean;
 }
 
 export const OpenObjectParams = record({

@@ -28,7 +28,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
   const unlimited = (): Locator => treeRow(workbench(), /^pods -l !unlimited/);
   const stopped = (): Locator => treeRow(workbench(), /^pods -l !stopped/);
 
-  it('counts one request for a list without a limit, and marks the sample', async () => {
+  it('counts one request for a list without a limit', async () => {
     const code = workbench();
     await code.palette('View: Show LIST Explorer');
     const panel = await ListPanel.open(code);
@@ -37,10 +37,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     await panel.run();
     await panel.planSays(/^2,000 Pods from 2,000 keys · 1 stream/);
     const operations = (await panel.roundTrips()).map(([, operation]) => operation);
-    expect(operations).toEqual([
-      'sample, not counted (list)',
-      expect.stringMatching(/^listStream/),
-    ]);
+    expect(operations).toEqual([expect.stringMatching(/^listStream/)]);
   });
 
   it('marks a stopped list as stopped, not failed', async () => {

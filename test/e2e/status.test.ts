@@ -197,7 +197,6 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       await panel.run({ limit: '' });
       const trips = await panel.roundTrips();
       expect(trips.map(([, operation, asked, keys]) => [operation, asked, keys])).toEqual([
-        ['sample, not counted (list)', '100', '100'],
         ['listStream (refused: this etcd has no RangeStream)', 'all', '0'],
         ['list', 'all', '600'],
       ]);

@@ -113,8 +113,7 @@ async function expectSmallReads(etcd: RunningEtcd, resource: string, large: stri
     ['checking a typed selector', 15, () => client.request('etcdList/checkMatches', typed)],
     ['opening a manifest', 15, () => file.open()],
     ['saving it with another namespace', 15, () => file.save()],
-    // The first 100 values, in one reply. The list that the user asked for reads them all.
-    ['sizing a list without a limit', 115, () => client.request('etcdList/measure', typed)],
+    ['sizing a list without a limit', 70, () => client.request('etcdList/measure', typed)],
   ];
 
   // Writing the last objects to disk allocates as much as they weigh, which would count for connecting.

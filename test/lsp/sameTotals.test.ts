@@ -42,6 +42,7 @@ async function inPanel(
   const store = new Store({ ...initialState(), ready: true, status, query: asked });
   const call = (method: string, params: unknown): Promise<unknown> => {
     if (method === 'confirmUnlimited') return Promise.resolve({ yes: true });
+    if (method === 'hasAgreed') return Promise.resolve(false);
     if (method === 'taken') return client.notify('etcdList/taken', params);
     return client.rpc.sendRequest(`etcdList/${method}`, params);
   };
@@ -152,9 +153,9 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
 
     const sampled = /ot counted: \d requests? to estimate the size first \(100 keys, /;
     const isUnlimited = asked.limit === '';
-    expect(sampled.test(ownReadsText(run))).toBe(isUnlimited);
-    expect(sampled.test(file.results)).toBe(isUnlimited);
-    // The command line asks for no confirmation, so it takes no sample before a stream.
+    // The editor measures before its question, which is no part of the list.
+    expect(sampled.test(ownReadsText(run))).toBe(false);
+    expect(sampled.test(file.results)).toBe(false);
     expect(sampled.test(line)).toBe(isUnlimited && !receiptTotal(run.total).streamed);
   });
 });

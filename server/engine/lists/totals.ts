@@ -1,6 +1,5 @@
 /** Sums the receipts of a list that is followed through its continue tokens. */
 import { addReceipts } from '#common/text/addReceipts';
-import { addSamples, sampleCost } from '#common/text/ownReads';
 import type { RequestRecord, TotalRecord } from '#engine/store/interfaces';
 
 export interface CommandError {
@@ -19,8 +18,6 @@ export class Totals {
   private sum: TotalRecord | undefined;
   private failure: { readonly error: CommandError; readonly resume: string } | undefined;
   private lists = 0;
-  /** Requests that measured the range before the first list. */
-  private readonly samples: RequestRecord[] = [];
 
   /** `limit` is the client's, zero for none. */
   constructor(private readonly limit: bigint) {}
@@ -30,21 +27,15 @@ export class Totals {
     return this.lists;
   }
 
-  /** Adds a request that counted keys before the list. Its keys do not count as fetched. */
-  measured(record: RequestRecord): void {
-    this.samples.push(record);
-  }
-
   /** Numbers the requests of the next list on from those so far. */
   numbered(record: RequestRecord): RequestRecord {
-    return { ...record, n: record.n + (this.sum?.requests ?? this.samples.length) };
+    return { ...record, n: record.n + (this.sum?.requests ?? 0) };
   }
 
   add(total: TotalRecord): void {
     this.lists++;
     const before = this.sum;
-    this.sum =
-      before === undefined ? this.withSamples(total) : addReceipts(before, total, this.limit);
+    this.sum = before === undefined ? total : addReceipts(before, total, this.limit);
   }
 
   /** The command failed; `resume` is the token to continue with, empty for none. */
@@ -62,17 +53,5 @@ export class Totals {
   /** A token may have lost its key, or etcd refused the keys below a granted one. */
   markSkipped(): void {
     this.sum &&= { ...this.sum, mayHaveSkipped: true, remainingItemCount: null };
-  }
-
-  private withSamples(total: TotalRecord): TotalRecord {
-    const samples = addSamples(sampleCost(this.samples), total.samples);
-    return this.samples.reduce(
-      (sum, { durationMs }) => ({
-        ...sum,
-        requests: sum.requests + 1,
-        durationMs: sum.durationMs + durationMs,
-      }),
-      samples ? { ...total, samples } : total,
-    );
   }
 }

@@ -7,6 +7,8 @@ import {
   type OptionProblem,
 } from '#selectors/language/query/checkListOptions';
 import type { CacheStatus } from '#engine/store/cache/interfaces';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
+import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
 import { nearestText } from '#engine/kube/resources/suggest';
 import { RequestError } from '#engine/lists/errors';
 import { listForTarget } from '#engine/lists/prepare';
@@ -32,11 +34,14 @@ export function registerCheck(
     const isServed = holder.current?.id.kind === 'context';
     const result = offerAllResources(checkQuery(query, known, isServed), query, holder.current);
 
-    // An API server sends every object for a search, so a limit on the matches may not stop it.
-    const isServedSearch = Boolean(query.contains) && isServed;
-    if (isServedSearch) return { ...result, unlimited: !readsOneKey(query, known) };
-
-    return query.serveFrom === undefined ? result : { ...result, ...fromCache(query, known) };
+    // A server sends every object for a search, so a limit on the matches may not stop it.
+    const searchesServer = Boolean(query.contains) && holder.current?.id.kind !== 'snapshot';
+    const mayReadAll = searchesServer || (isServed && ignoresLimit(query, known));
+    return {
+      ...result,
+      ...(mayReadAll && { unlimited: !readsOneKey(query, known) }),
+      ...(query.serveFrom !== undefined && fromCache(query, known)),
+    };
   });
 
   const fromCache = (query: ListQuery, known: KnownTarget): Partial<CheckResult> => {
@@ -45,6 +50,13 @@ export function registerCheck(
     if (cache === undefined) return target?.kind === 'values' ? {} : { fillsCache: true };
     return isServedByCache(query, cache.status()) ? { unlimited: false } : {};
   };
+}
+
+/** Whether an API server answers this list in one reply, whatever its limit (rule C2). */
+function ignoresLimit({ resourceVersion }: ListQuery, known: KnownTarget): boolean {
+  const isUncached =
+    known.kind === 'target' && !isCachedByDefault(known.target.name, NEWEST_VERSION);
+  return resourceVersion === '0' && !isUncached;
 }
 
 /** Whether the watch cache certainly serves this list (rules C2, C4). */
@@ -76,7 +88,7 @@ export function checkQuery(query: ListQuery, known: KnownTarget, isServed = fals
 }
 
 /** Whether the field selector turns the list into a read of one key (rule N1). */
-function readsOneKey(query: ListQuery, known: KnownTarget): boolean {
+export function readsOneKey(query: ListQuery, known: KnownTarget): boolean {
   if (known.kind !== 'target') return false;
 
   try {

@@ -21,9 +21,10 @@ export function toListRequest(query: ListQuery, toEnd = false): ListRequest {
 
 /** The query at the position of the next page. A token has its own revision. */
 export function pageQuery({ query, position }: Pick<ListParams, 'query' | 'position'>): ListQuery {
-  if (position === undefined) return query;
+  return position === undefined ? query : queryAtToken(query, position.continueToken);
+}
 
-  const { continueToken } = position;
+export function queryAtToken(query: ListQuery, continueToken: string): ListQuery {
   const namespace = namespaceForToken(query, continueToken) ?? query.namespace;
   return { ...query, namespace, continueToken, resourceVersion: '', resourceVersionMatch: '' };
 }

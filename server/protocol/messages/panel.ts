@@ -169,6 +169,8 @@ export interface PanelRequests {
   openCheaperGuide: { params: null; result: null };
   /** Opens the page that compares ways to read. */
   compare: { params: CompareParams; result: null };
+  /** Whether the user has agreed to large reads of this resource, so that none needs measuring. */
+  hasAgreed: { params: WithHandle<{ resource: string }>; result: boolean };
   /** Asks the user before a read of everything, or before a watch cache is filled. */
   confirmUnlimited: {
     params: WithHandle<{ text: string; resource: string; fillsCache?: boolean }>;

@@ -2,17 +2,32 @@
 import type { CheckResult, QueryProblem } from './check';
 import { failureIn } from '../messages/errors';
 import type { ListParams, ListQuery, Measure } from '../model';
-import { fillsCacheText, readsAll, weightOf } from './unlimited';
+import type { ListToRun } from './panelList';
+import { fillsCacheText, MAX_LIGHT_OBJECTS, readsAll, readsPages, weightOf } from './unlimited';
 
 export type Clearance = Required<Pick<ListParams, 'confirmed' | 'measured'>>;
 
-export interface ListSteps<Done> {
-  /** Undefined abandons the list. */
-  check(): Promise<CheckResult | undefined>;
-  measure(): Promise<Measure>;
+/** What is about to be read. `extent` counts the pages from here on. */
+export interface PlannedRead extends Pick<ListToRun, 'query' | 'extent'> {
+  /** The read continues the pages on the screen. */
+  readonly isRest?: boolean;
+  /** What those pages say of the rest, if their source counts it. */
+  readonly rest?: Measure | undefined;
+}
+
+export interface QuestionSteps {
+  /** Undefined if a read may go on unmeasured. */
+  measure(): Promise<Measure | undefined>;
+  /** Whether the user has agreed to large reads of this resource. */
+  hasAgreed(): Promise<boolean>;
   confirm(text: string, fillsCache: boolean): Promise<boolean>;
   /** Asked after each wait. False if the panel has moved on to another list or connection. */
   isWanted(): boolean;
+}
+
+export interface ListSteps<Done> extends QuestionSteps {
+  /** Undefined abandons the list. */
+  check(): Promise<CheckResult | undefined>;
   list(clearance: Clearance): Promise<Done>;
 }
 
@@ -23,7 +38,7 @@ export type ListEnd<Done> =
 
 /** Checks a query, asks the user before a large read, and then runs the list. Rejects if a step does. */
 export async function checkThenList<Done>(
-  query: ListQuery,
+  read: PlannedRead,
   steps: ListSteps<Done>,
 ): Promise<ListEnd<Done>> {
   const check = await steps.check();
@@ -34,8 +49,9 @@ export async function checkThenList<Done>(
 
   const fillsCache = check.fillsCache === true;
   const measured = fillsCache || check.unlimited;
-  const confirmed = measured && (await agreed(query, fillsCache, steps));
+  const confirmed = measured && (await agreed(read.query, fillsCache, steps));
   if (confirmed === undefined) return { end: 'declined' };
+  if (!measured && !(await mayReadPages(read, steps))) return { end: 'declined' };
   if (!steps.isWanted()) return { end: 'abandoned' };
   return { end: 'listed', done: await steps.list({ confirmed, measured }) };
 }
@@ -47,13 +63,10 @@ export async function checkThenList<Done>(
 async function agreed(
   query: ListQuery,
   fillsCache: boolean,
-  steps: ListSteps<unknown>,
+  steps: QuestionSteps,
 ): Promise<boolean | undefined> {
-  const measure = await steps.measure().catch((error: unknown) => {
-    // A count that a switch of connection ends has not failed. Do report a crashed language server.
-    if (steps.isWanted() || failureIn(error)?.isUnanswered) throw error;
-  });
-  if (!measure || !steps.isWanted()) return false;
+  const measure = await measureIfWanted(steps);
+  if (!measure) return false;
 
   const weight = weightOf(measure);
 
@@ -65,4 +78,42 @@ async function agreed(
 
   const text = fillsCache ? fillsCacheText(query, measure) : readsAll(query, measure);
   return (await steps.confirm(text, fillsCache)) ? true : undefined;
+}
+
+/** Asks the user if several pages are likely to be large together. False if the user declines. */
+async function mayReadPages(read: PlannedRead, steps: QuestionSteps): Promise<boolean> {
+  const { query, extent, rest, isRest = false } = read;
+  const limit = Number(query.limit);
+
+  // One page is the request that the user typed.
+  if (extent === 1 || limit <= 0) return true;
+
+  const most = extent === 'all' ? Infinity : extent * limit;
+  const isSurelyLight = Math.min(most, Number(rest?.keys ?? Infinity)) <= MAX_LIGHT_OBJECTS;
+  if (isSurelyLight || (await steps.hasAgreed()) || !steps.isWanted()) return true;
+
+  // Small objects on the screen say nothing of the rest.
+  const whole = rest && weightOf(rest) === 'heavy' ? rest : await measureIfWanted(steps);
+  const measure = whole && firstOf(whole, most);
+  if (!measure || weightOf(measure) === 'light') return true;
+
+  return steps.confirm(readsPages(query, measure, isRest), false);
+}
+
+/** The part of a list that has at most this many objects. */
+function firstOf(whole: Measure, most: number): Measure {
+  const keys = Number(whole.keys);
+  return keys > most ? { ...whole, keys: String(most), bytes: (whole.bytes * most) / keys } : whole;
+}
+
+async function measureIfWanted(steps: QuestionSteps): Promise<Measure | undefined> {
+  try {
+    const measure = await steps.measure();
+    return steps.isWanted() ? measure : undefined;
+  } catch (error) {
+    // A count that a switch of connection ends has not failed. Do report a crashed language server.
+    if (steps.isWanted() || failureIn(error)?.isUnanswered) throw error;
+
+    return undefined;
+  }
 }

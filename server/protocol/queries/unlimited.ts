@@ -4,7 +4,11 @@ import { counted, mebibytes, roughBytes, thousands } from '#common/text/numbers'
 import type { ListQuery, Measure } from '../model';
 
 /** Reads up to this size need no confirmation. */
-const MAX_LIGHT_BYTES = 20e6;
+export const MAX_LIGHT_BYTES = 20e6;
+/** So few objects are a light read even at etcd's limit of 1.5 MB each. */
+export const MAX_LIGHT_OBJECTS = Math.floor(MAX_LIGHT_BYTES / 1.5e6);
+/** About the most data that Kubernetes accepts in a Secret. */
+export const MAX_SECRET_BYTES = 1e6;
 
 /** `tooHeavy` is over the budget: the engine refuses it, with its receipt and what can be done instead. */
 export type ListWeight = 'light' | 'heavy' | 'tooHeavy';
@@ -14,32 +18,45 @@ export function weightOf({ bytes, budget }: Pick<Measure, 'bytes' | 'budget'>): 
   return bytes <= MAX_LIGHT_BYTES ? 'light' : 'heavy';
 }
 
-/** The confirmation text for a read without a limit, or for a search on a context. */
+const whereText = ({ namespace }: ListQuery): string =>
+  namespace === '' ? '' : ` of namespace ${namespace}`;
+
+function unknownSizeText(query: ListQuery, { keys }: Measure): string {
+  return `This may read ${thousands(keys)} ${query.resource.trim()}${whereText(query)}, of up to ${roughBytes(MAX_SECRET_BYTES)} each. We do not sample Secrets, so their size is unknown.`;
+}
+
+/** The confirmation text for a read without a limit, or for a search. */
 export function readsAll(query: ListQuery, measure: Measure): string {
-  const { keys, bytes, streams, isFiltered, isServedSearch } = measure;
-  const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
-  if (isServedSearch) {
-    return `An API server cannot search, so this may download all ${thousands(keys)} ${query.resource}${where}, about ${roughBytes(bytes)}.`;
+  const { keys, bytes, streams, isFiltered, isServed, isSizeUnknown } = measure;
+  if (isSizeUnknown) return unknownSizeText(query, measure);
+
+  const all = `all ${thousands(keys)} ${query.resource}${whereText(query)}`;
+  if (query.contains) {
+    return `${isServed ? 'An API server' : 'etcd'} cannot search, so this may download ${all}, about ${roughBytes(bytes)}.`;
   }
 
+  const why =
+    query.resourceVersion === '0' && Number(query.limit) > 0
+      ? 'since resourceVersion=0 ignores the limit'
+      : 'without a limit';
   if (isFiltered) {
-    return `This scans all ${thousands(keys)} ${query.resource}${where}, without a limit. The matches come in one reply of up to about ${roughBytes(bytes)}.`;
+    return `This scans ${all}, ${why}. The matches come in one reply of up to about ${roughBytes(bytes)}.`;
   }
 
   const how = streams ? 'as a stream' : 'in one reply';
-  return `This reads all ${thousands(keys)} ${query.resource}${where} ${how} of about ${roughBytes(bytes)}, without a limit.`;
+  return `This reads ${all} ${how} of about ${roughBytes(bytes)}, ${why}.`;
 }
 
-/** The confirmation text for Fetch all pages. */
-export function readsRest(
-  query: ListQuery,
-  { keys, bytes }: Pick<Measure, 'keys' | 'bytes'>,
-  isFromEtcd: boolean,
-): string {
-  const size = `The remaining pages read about ${thousands(keys)} ${query.resource.trim()}, about ${roughBytes(bytes)}.`;
+/** The confirmation text for several pages. `isRest`: they follow those on the screen. */
+export function readsPages(query: ListQuery, measure: Measure, isRest: boolean): string {
+  const { keys, bytes, isFiltered, isServed, isSizeUnknown } = measure;
+  if (isSizeUnknown) return unknownSizeText(query, measure);
+
+  const pages = isRest ? 'The remaining pages' : "This list's pages";
+  const size = `${pages} read ${isFiltered ? 'up to' : 'about'} ${thousands(keys)} ${query.resource.trim()}, about ${roughBytes(bytes)}.`;
 
   // Each page fetches again the keys that the one before fetched after it was full.
-  const mayReread = isFromEtcd && appliedFilters(query).length > 0;
+  const mayReread = !isServed && appliedFilters(query).length > 0;
   return mayReread ? `${size} It can be more, since a selector makes pages overlap.` : size;
 }
 

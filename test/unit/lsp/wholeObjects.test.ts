@@ -16,7 +16,7 @@ async function connect() {
   return client;
 }
 
-it('measures a search first, even with a limit, and holds only one reply to the budget', async () => {
+it('measures a search first, even with a limit, and asks even above the budget', async () => {
   const client = await connect();
   const search = query({ contains: 'cart', limit: '2' });
   expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: true });
@@ -27,10 +27,31 @@ it('measures a search first, even with a limit, and holds only one reply to the 
   expect(measure.budget).toBe(-1);
   expect(readsAll(search, measure)).toContain('may download all 30 pods');
   const inOneReply = await client.request('etcdList/measure', { ...search, limit: '' });
-  expect(inOneReply.budget).toBeGreaterThan(0);
+  expect(inOneReply.budget).toBe(-1);
 });
 
-it('does not measure a search with a limit on another source', async () => {
+it.each([
+  [{ resourceVersion: '0' }, true],
+  [{ resourceVersion: '0', resource: 'events' }, false],
+  [{ resourceVersion: '0', namespace: 'shop', fieldSelector: 'metadata.name=p1' }, false],
+  [{ resourceVersion: '1' }, false],
+])('measures a list with a limit and %j first: %s', async (more, unlimited) => {
+  const client = await connect();
+  const asked = query({ limit: '2', ...more });
+  expect(await client.request('etcdList/check', asked)).toMatchObject({ unlimited });
+  if (!unlimited) return;
+
+  const measure = await client.request('etcdList/measure', asked);
+  expect(readsAll(asked, measure)).toMatch(/all 30 pods in one reply .* ignores the limit\.$/);
+});
+
+it('takes no sample for a list of one name', async () => {
+  const named = query({ namespace: 'shop', fieldSelector: 'metadata.name=p1' });
+  const measure = await (await connect()).request('etcdList/measure', named);
+  expect(measure).toMatchObject({ keys: '1', bytes: 0 });
+});
+
+it('does not measure a search with a limit in a backup', async () => {
   const client = await server.start();
   await client.request('etcdList/connectSnapshot', { path: resolve('samples/shop.db') });
   const check = await client.request('etcdList/check', query({ contains: 'cart', limit: '2' }));

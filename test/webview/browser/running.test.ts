@@ -224,6 +224,8 @@ describe.skipIf(noBrowser)('running a list', () => {
         return Promise.resolve(data.done({ total: data.total({ requests: 1, examined: 100 }) }));
       });
       panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes });
+      const sampled = { keys: String(counted), bytes: counted * 2000, budget: -1, streams: false };
+      panel.host.handlers.measure = () => Promise.resolve(sampled);
       await panel.run();
       await panel.button('Fetch all pages').click();
       await panel.settled();

@@ -168,7 +168,7 @@ describe.skipIf(noBrowser)('Watch', () => {
       const totals = page.getByRole('region', { name: 'Totals' });
       const before = await totals.innerText();
       host.list = data.failing({ ...data.expired, code });
-      host.handlers.confirmUnlimited = () => Promise.resolve({ yes: true });
+      host.handlers.hasAgreed = () => Promise.resolve(host.called('confirmUnlimited').length > 0);
       await page.locator('.name .head-button').click();
       await toggle().click();
       await page.locator('.failure, .watch-line.stale').waitFor();

@@ -24,11 +24,14 @@ function keysInRange(run: Run, total: TotalEntry): number | undefined {
 }
 
 /** What the pages after the run's last one will read. Undefined if its source does not count them. */
-export function estimateRest(run: Run): Pick<Measure, 'keys' | 'bytes'> | undefined {
+export function estimateRest(run: Run): Measure | undefined {
   const keys = run.complete && keysLeft(run, run.complete);
   const { fetched, returned, bytes } = progressOf(run);
   const read = run.served ? returned : fetched;
-  return keys && read > 0 ? { keys: String(keys), bytes: (keys * bytes) / read } : undefined;
+  if (!keys || read === 0) return undefined;
+
+  const size = { keys: String(keys), bytes: (keys * bytes) / read };
+  return { ...size, budget: -1, streams: false, isServed: run.served };
 }
 
 /** The matches up to the end of each page; undefined if the run does not show where its lists ended. */

@@ -8,18 +8,15 @@ import {
   type WithHandle,
 } from '#protocol/messages/handle';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import type {
-  HistoryEntry,
-  ListDone,
-  ListEvent,
-  ListParams,
-  ListQuery,
-  Measure,
-} from '#protocol/model';
+import type { HistoryEntry, ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { CheckResult } from '#protocol/queries/check';
-import { checkThenList, type Clearance } from '#protocol/queries/checkThenList';
+import {
+  checkThenList,
+  type Clearance,
+  type PlannedRead,
+  type QuestionSteps,
+} from '#protocol/queries/checkThenList';
 import type { Extent, ListToRun, PanelList } from '#protocol/queries/panelList';
-import { readsRest, weightOf } from '#protocol/queries/unlimited';
 import { estimateRest } from '../explain/estimateFromRun';
 import { attempt, failureOfError, reportOtherConnection, send } from '../failures';
 import type { FocusTarget } from '../focusTarget';
@@ -43,7 +40,7 @@ import { lacksToken, listOfRun, runInBar } from './shownList';
 import { workOut } from './workOut';
 
 /** The first list of a run, or one that continues it. `extent` counts the pages from here on. */
-interface Start extends ListToRun, Pick<Continuation, 'cause' | 'continueToken'> {
+interface Start extends ListToRun, PlannedRead, Pick<Continuation, 'cause' | 'continueToken'> {
   readonly serverCounters?: ListParams['serverCounters'];
   /** Takes the place of ending the trail. */
   readonly onBegin?: () => void;
@@ -135,7 +132,8 @@ export class ListRunner {
     if (!run || !this.requireConnection()) return;
 
     const counters = isServed(run.total) && run.total.counts && { serverCounters: true };
-    await this.checkThenList({ query: run.query, extent, cause, continueToken, ...counters });
+    const read = { query: run.query, extent, isRest: true, rest: estimateRest(run) };
+    await this.checkThenList({ ...read, cause, continueToken, ...counters });
   }
 
   /**
@@ -149,11 +147,13 @@ export class ListRunner {
     const isNewest = (): boolean => runs === this.runs;
     const isWanted = (): boolean => isNewest() && isStillOpen(handle, store.state.status);
     try {
-      const ended = await checkThenList(start.query, {
+      const continueToken = start.continueToken || start.query.continueToken;
+      const question = this.question({ ...start.query, continueToken, handle }, isWanted);
+      const ended = await checkThenList(start, {
+        ...question,
+        // If the rest cannot be counted, its next page says why, and the rows stay.
+        ...(start.isRest && { measure: () => question.measure().catch(() => undefined) }),
         check: () => this.check(start, isNewest),
-        measure: () => this.measure({ ...start.query, handle }),
-        confirm: (text, fillsCache) => this.confirm({ ...start.query, handle }, text, fillsCache),
-        isWanted,
         list: (clearance) => this.list(start, clearance, handle),
       });
       if (ended.end === 'invalid') this.refuse(start, ended.check);
@@ -190,18 +190,50 @@ export class ListRunner {
     this.focus(check);
   }
 
-  private measure(query: WithHandle<ListQuery>): Promise<Measure> {
-    this.store.dispatch({ type: 'counting', on: true });
-    this.counting = new CancellationTokenSource();
-    return this.rpc.call('measure', query, this.counting.token);
+  /** How the panel measures this query, and asks about it. */
+  private question(query: WithHandle<ListQuery>, isWanted: () => boolean): QuestionSteps {
+    const { store, rpc } = this;
+    const { resource, handle } = query;
+    return {
+      isWanted,
+      hasAgreed: () => rpc.call('hasAgreed', { resource, handle }),
+      measure: () => {
+        store.dispatch({ type: 'counting', on: true });
+        this.counting = new CancellationTokenSource();
+        return rpc.call('measure', query, this.counting.token);
+      },
+      confirm: async (text, fillsCache) =>
+        (await rpc.call('confirmUnlimited', { text, resource, fillsCache, handle })).yes,
+    };
   }
 
-  private async confirm(
-    { resource, handle }: WithHandle<ListQuery>,
-    text: string,
-    fillsCache = false,
-  ): Promise<boolean> {
-    return (await this.rpc.call('confirmUnlimited', { text, resource, fillsCache, handle })).yes;
+  /** Asks before a watch begins by listing all of a run's objects again, if that is large. Rejects if the count fails. */
+  async mayListAgain(run: Run, isWatched: () => boolean): Promise<boolean> {
+    this.endCounting();
+    const { runs } = this;
+    const isWanted = (): boolean => runs === this.runs && isWatched();
+
+    // A watch lists the source itself, from the first key and at the latest revision.
+    const { serveFrom: _, ...ofSource } = run.query;
+    const query = {
+      ...ofSource,
+      continueToken: '',
+      resourceVersion: '',
+      resourceVersionMatch: '',
+    } as const;
+    try {
+      const { end } = await checkThenList(
+        { query, extent: 'all' },
+        {
+          ...this.question({ ...query, handle: handleOfRun(run) }, isWanted),
+          check: () => this.rpc.call('check', query),
+          list: () => Promise.resolve(),
+        },
+      );
+      return end === 'listed';
+    } finally {
+      if (runs === this.runs) this.endCounting();
+    }
   }
 
   /** Stops the running list, and shows a new one as running. Returns its id. */
@@ -312,29 +344,11 @@ export class ListRunner {
     }
   }
 
-  /** Fetches the remaining pages. Asks first if the rest is large, as a list without a limit does. */
   async fetchAllPages(): Promise<void> {
     const { run } = this.store.state;
-    if (!run) return;
-
-    this.endCounting();
-    const { runs } = this;
-    const query = { ...run.query, handle: handleOfRun(run) };
-    let rest = estimateRest(run);
-
-    // An API server does not count the rest of a list with a selector. If it counts nothing, we go on.
-    if (!rest && run.served) rest = await this.measure(query).catch(() => undefined);
-    if (runs !== this.runs) return;
-
-    this.store.dispatch({ type: 'counting', on: false });
-    if (!this.requireConnection() || reportOtherConnection(this.store, run)) return;
-
-    if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
-      const text = readsRest(run.query, rest, !run.served);
-      if (!(await attempt(this.store, () => this.confirm(query, text)))) return;
+    if (run && this.requireConnection() && !reportOtherConnection(this.store, run)) {
+      await this.readOn(run, 'all');
     }
-
-    if (runs === this.runs) await this.readOn(run, 'all');
   }
 
   /** Continues with the token that a 410 offered. The new rows come from a later snapshot. */

@@ -6,13 +6,22 @@ import { handleOfRun, type Run } from '../run/run';
 import type { Store } from '../store';
 import { afterUpdate, isOn, noWatch, type WatchState } from './watchState';
 
+interface WatchedLists {
+  fetchAllPages(): Promise<void>;
+  /** False if the list is large, and the user declines it. */
+  mayListAgain(run: Run, isWatched: () => boolean): Promise<boolean>;
+}
+
+/** A watch from this revision begins with a list of its own. */
+const LIST_FIRST = '0';
+
 export class Watcher {
   private watching: CancellationTokenSource | undefined;
 
   constructor(
     private readonly store: Store,
     private readonly rpc: PanelClient,
-    private readonly fetchAllPages: () => Promise<void>,
+    private readonly lists: WatchedLists,
   ) {}
 
   async start(): Promise<void> {
@@ -23,18 +32,25 @@ export class Watcher {
     const { run: before, watch } = this.store.state;
 
     // A watch changes the rows of the whole list, so first fetch the pages that are missing.
-    if (before?.total?.continue && !watch.rows) await this.fetchAllPages();
+    if (before?.total?.continue && !watch.rows) await this.lists.fetchAllPages();
     if (!isWanted()) return;
 
     const { run } = this.store.state;
+    const isExpired = before !== null && run?.failure?.status === 410;
+    const isWhole = run?.phase === 'done' && (watch.rows || run.total?.continue === '');
     try {
-      if (before && run?.failure?.status === 410) {
+      const listsAgain = isExpired || (isWhole && this.startRevision(run) === LIST_FIRST);
+      const isDeclined = listsAgain && !(await this.lists.mayListAgain(run, isWanted));
+      if (!isWanted()) return;
+
+      if (isDeclined) this.stop();
+      else if (isExpired) {
         // The watch lists again, so the run goes back to the pages that it had.
         const status = { kind: 'expired', retryInMs: 0 } as const;
-        const patch = { status, expiredAt: Date.now(), resumeAfter: '0' };
+        const patch = { status, expiredAt: Date.now(), resumeAfter: LIST_FIRST };
         this.store.dispatch({ type: 'watch', patch, run: before });
         await this.follow(before, token);
-      } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
+      } else if (isWhole) {
         this.change({ rows: watch.rows ?? run.rowChunks.flat() });
         await this.follow(run, token);
       } else this.stop();
@@ -48,14 +64,17 @@ export class Watcher {
     if (isOn(this.store.state.watch)) this.change({ status, incoming: [] });
   }
 
-  private async follow(run: Run, token: CancellationToken): Promise<void> {
+  private startRevision(run: Run): string {
     // Rows of several revisions, or with gaps, must be listed again.
     const isConsistent = run.snapshots.length === 0 && run.lost === 0;
     const listed = isConsistent ? run.total?.resourceVersion : undefined;
-    const { resumeAfter = listed } = this.store.state.watch;
+    return this.store.state.watch.resumeAfter ?? listed ?? LIST_FIRST;
+  }
+
+  private async follow(run: Run, token: CancellationToken): Promise<void> {
     const watchId = crypto.randomUUID();
     const handle = handleOfRun(run);
-    const params = { watchId, query: run.query, revision: resumeAfter ?? '0', handle };
+    const params = { watchId, query: run.query, revision: this.startRevision(run), handle };
     await Promise.all([this.rpc.call('watch', params, token), this.fetchUpdates(watchId, token)]);
   }
 

@@ -15,7 +15,7 @@ import { readAndRecord, type RangeContext } from './recordedRange';
 const MAX_SAMPLE_KEYS = 100n;
 
 /** Estimates the size of a reply with `count` keys from the mean size in a sample. */
-export function estimatedBytes(sample: Pick<RangeReply, 'bytes' | 'kvs'>, count: bigint): number {
+function estimatedBytes(sample: Pick<RangeReply, 'bytes' | 'kvs'>, count: bigint): number {
   return Math.round((sample.bytes / Math.max(1, sample.kvs.length)) * Number(count));
 }
 

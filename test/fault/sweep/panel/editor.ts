@@ -21,6 +21,7 @@ import { readSaved, savedState } from '../../../../webview/panel/savedState';
 import { initialState } from '../../../../webview/panel/state';
 import { Store } from '../../../../webview/panel/store';
 import { FakeMemory } from '../../../unit/client/support';
+import { inThisThread } from '../../../unit/support/inThisThread';
 import type { Clusters } from './clusters';
 import { openQueryFile, type FileOutput } from './queryFile';
 
@@ -41,6 +42,12 @@ export class Editor {
   readonly fileOutputs: FileOutput[] = [];
   /** What each press of Compare ways to read asked for. */
   readonly compared: CompareParams[] = [];
+  /** The questions about large reads. */
+  readonly questions: string[] = [];
+  /** How the user answers them. */
+  agrees = true;
+  /** The user has agreed in this window, and is not asked again. */
+  hasAgreed = false;
   private readonly memory = new FakeMemory();
   private saved: unknown;
   private host: {
@@ -72,6 +79,10 @@ export class Editor {
     return this.controller.store.state;
   }
 
+  get rpc(): PanelClient {
+    return this.page.rpc;
+  }
+
   /** All rows of a query, from the language server without the panel. */
   async plainRows(query: ListQuery): Promise<ListRow[]> {
     const { lsp } = this.host;
@@ -96,6 +107,7 @@ export class Editor {
 
   async reloadWindow(): Promise<void> {
     await this.close();
+    this.hasAgreed = false;
     this.host = this.startHost();
     this.page = this.loadPage();
   }
@@ -155,7 +167,15 @@ export class Editor {
     const workbench: Partial<Workbench> = {
       copy: (text, what) => Promise.resolve(void this.copied.set(what, text)),
       compare: (params) => Promise.resolve(void this.compared.push(params)),
-      confirm: () => nextTick().then(() => true),
+      hasAgreed: () => this.hasAgreed,
+      confirm: async ({ text }) => {
+        if (this.hasAgreed) return true;
+
+        this.questions.push(text);
+        await nextTick();
+        this.hasAgreed = this.agrees;
+        return this.agrees;
+      },
     };
     const setup = { ...shared, status, connections, log: ignore, focus: ignore };
     const bridge = new Bridge({ ...setup, workbench: workbench as Workbench }, (message) =>
@@ -165,7 +185,7 @@ export class Editor {
   }
 
   private async startServer(hooks: ServerHooks): Promise<ServerLife> {
-    const client = await startClient();
+    const client = await startClient({}, inThisThread);
     for (const method of ['etcdList/statusChanged', 'etcdList/listEvents'] as const) {
       client.rpc.onNotification(method, (params: unknown) =>
         nextTick().then(() => hooks.notified(method, params)),

@@ -42,6 +42,7 @@ export function surroundings(server: FakeServer) {
     openSetting: vi.fn(() => Promise.resolve()),
     openSection: vi.fn(() => Promise.resolve()),
     runCommand: vi.fn(() => Promise.resolve()),
+    hasAgreed: vi.fn(() => false),
     confirm: vi.fn<Workbench['confirm']>((_params, afterDialog) =>
       Promise.resolve(true).finally(afterDialog),
     ),

@@ -39,6 +39,13 @@ describe('a list of a query file', () => {
     expect(server.lists[1]?.listId).not.toBe(listId);
   });
 
+  it('asks before it follows the pages of a large list', async () => {
+    const server = new ListingServer(() => done());
+    server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 30e6, budget: -1 });
+    await expect(setup(server, false).run(true)).rejects.toThrow('canceled');
+    expect(server.lists).toEqual([]);
+  });
+
   it('ignores the events of other lists', async () => {
     const server: ListingServer = new ListingServer(() => {
       server.listEvents.fire([{ listId: 'other', seq: 0, body: bodies[0]! }]);

@@ -69,6 +69,7 @@ export class ListingServer extends FakeServer {
         fieldRequirements: 0,
         unlimited,
       }),
+      'etcdList/measure': () => ({ keys: '2', bytes: 20, budget: -1, streams: false }),
       'etcdList/list': (params: WithHandle<ListParams>, token: FakeSource['token']) => {
         const { listId } = params;
         if (bodies.length > 0) {

@@ -161,13 +161,13 @@ it('samples labels again as soon as the server is back', async () => {
   expect(await client.request('etcdList/checkMatches', events)).toHaveLength(1);
 });
 
-it('estimates a list from a small page, with a budget unless it has a selector', async () => {
+it('estimates a list from a few objects, as an upper bound if it has a selector', async () => {
   const { client } = await connect(403);
   const measure = (labelSelector: string) =>
     client.request('etcdList/measure', query({ resource: 'events', labelSelector }));
   const all = await measure('');
-  expect(all).toMatchObject({ keys: '1000', budget: 64 * 1024 ** 2 });
-  expect(await measure('a=b')).toEqual({ ...all, budget: -1, isFiltered: true });
+  expect(all).toMatchObject({ keys: '1000', budget: -1 });
+  expect(await measure('a=b')).toEqual({ ...all, isFiltered: true });
 });
 
 it("sums the pages of a list, and says why the server's cost is unknown", async () => {

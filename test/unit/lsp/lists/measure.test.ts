@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { readsAll } from '#protocol/queries/unlimited';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';
 import { receiptTotal } from '#test/lists/receiptTotal';
 import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
@@ -14,12 +15,15 @@ const pod = (i: number): readonly [string, string] => {
 };
 
 /** Pods behind a recording proxy, and a client connected to it. */
-async function recorded(pods: number, byteBudgetMiB?: number) {
+async function recorded(pods: number, byteBudgetMiB?: number, largePods = 0) {
   const etcd = await startDemoEtcd();
   server.after(() => etcd.stop());
   for (let i = 0; i < pods; i++) {
     const [key, value] = pod(i);
     etcd.store.put(Buffer.from(key), Buffer.from(value));
+  }
+  for (let i = 0; i < largePods; i++) {
+    etcd.store.put(Buffer.from(`/registry/pods/c/large-${i}`), Buffer.alloc(600_000));
   }
   const proxy = await startRecordingProxy(etcd.endpoint);
   server.after(() => proxy.close());
@@ -29,14 +33,15 @@ async function recorded(pods: number, byteBudgetMiB?: number) {
   return { proxy, client };
 }
 
-it('measures an unlimited list with one small request', async () => {
+it('measures an unlimited list in a small database with one small read', async () => {
   const { proxy, client } = await recorded(1000, 8);
   const all = await client.request('etcdList/measure', query({ limit: '', readMode: 'pages' }));
   expect(all).toMatchObject({ keys: '1000', budget: 8 * 1024 ** 2, streams: false });
   expect(all.bytes).toBeGreaterThan(900_000);
   expect(all.bytes).toBeLessThan(1_400_000);
-  expect(proxy.calls.map(({ method }) => method)).toEqual(['Range']);
-  expect(proxy.calls[0]?.replyLengths[0]).toBeLessThan(140_000);
+  const reads = proxy.calls.filter(({ method }) => method === 'Range');
+  expect(reads).toHaveLength(1);
+  expect(reads[0]?.replyLengths[0]).toBeLessThan(14_000);
   for (const readMode of ['auto', 'stream'] as const) {
     const streamed = await client.request('etcdList/measure', query({ limit: '', readMode }));
     expect(streamed).toEqual({ ...all, budget: -1, streams: true });
@@ -47,35 +52,28 @@ it('measures an unlimited list with one small request', async () => {
   expect(none).toMatchObject({ keys: '0', bytes: 0 });
 });
 
-it('counts the sample as the first request of the measured list, and of no other', async () => {
-  const { proxy, client } = await recorded(300);
-  const unlimited = { limit: '', readMode: 'pages' } as const;
-  await client.request('etcdList/measure', query(unlimited));
-  const params = { query: query(unlimited), follow: false, confirmed: true };
-  const measured = { ...params, measured: true };
-  const done = await client.request('etcdList/list', { ...measured, listId: 'list' });
-  const requests = client.events.flatMap(({ body }) =>
-    body.kind === 'request' && body.done ? [body.request] : [],
-  );
-  expect(requests.map(({ n, limit, keys, sample }) => [n, limit, keys, sample])).toEqual([
-    [1, 100, 100, true],
-    [2, 0, 300, undefined],
-  ]);
-  expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range']);
-  expect(done.total).toMatchObject({ requests: 2, fetched: 300, returned: 300 });
-  expect(receiptTotal(done.total).samples).toMatchObject({
-    requests: 1,
-    keys: 100,
-    bytes: requests[0]?.bytes,
-  });
-  const again = await client.request('etcdList/list', { ...measured, listId: 'again' });
-  expect(again.total.requests).toBe(1);
-  // The user declines the measured list and runs another one.
-  await client.request('etcdList/measure', query(unlimited));
-  for (const listId of ['other', 'next']) {
-    const other = await client.request('etcdList/list', { ...params, listId });
-    expect(other.total.requests).toBe(1);
-  }
+it.each([
+  ['the default byte budget', undefined, 100],
+  ['a budget for one of them', 1, 0],
+])('finds large Pods behind small ones, with %s', async (_, byteBudgetMiB, small) => {
+  const { client } = await recorded(small, byteBudgetMiB, 60);
+  const { bytes, budget } = await client.request('etcdList/measure', query({ limit: '5' }));
+  expect(bytes).toBeGreaterThan(25e6);
+  expect(bytes).toBeLessThan(45e6);
+  expect(budget).toBe(-1);
+});
+
+it('measures the keys after a token, and a search on etcd in spite of its limit', async () => {
+  const { client } = await recorded(300);
+  const first = { query: query({ limit: '100' }), follow: false, confirmed: false };
+  const { total } = await client.request('etcdList/list', { ...first, listId: 'list' });
+  const rest = query({ resourceVersion: '7', continueToken: total.continue });
+  expect(await client.request('etcdList/measure', rest)).toMatchObject({ keys: '200' });
+
+  const search = query({ limit: '100', contains: 'x' });
+  expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: true });
+  const measure = await client.request('etcdList/measure', search);
+  expect(readsAll(search, measure)).toMatch(/^etcd cannot search, so this may download all 300 /);
 });
 
 /** Pods that exceed the smallest byte budget (1 MiB), behind a recording proxy. */
@@ -89,7 +87,7 @@ async function overBudget() {
     const limits = client.events.flatMap(({ listId: id, body }) =>
       id === listId && body.kind === 'request' && body.done ? [body.request.limit] : [],
     );
-    expect([total.requests, receiptTotal(total).samples?.requests]).toEqual([
+    expect([total.requests, receiptTotal(total).samples?.requests ?? 0]).toEqual([
       limits.length,
       limits.length,
     ]);
@@ -104,9 +102,10 @@ it('refuses a measured list over the budget without measuring it again', async (
     'etcdList/measure',
     query({ limit: '', readMode: 'pages' }),
   );
+  proxy.clear();
   const { limits, sentence } = await list('refused');
-  expect(limits).toEqual([100]);
-  expect(proxy.calls).toHaveLength(1);
+  expect(limits).toEqual([]);
+  expect(proxy.calls).toEqual([]);
   expect([keys, sentence]).toEqual(['2000', expect.stringContaining('Reading 2,000 keys')]);
   // A measurement is used once, so the next list takes its own.
   expect((await list('alone')).limits).toEqual([0, 100]);
@@ -121,7 +120,7 @@ it('does not reuse a measurement for other keys or another revision', async () =
   await measure();
   const exact = { resourceVersion: '1900', resourceVersionMatch: 'Exact' } as const;
   const pinned = await list('pinned', exact);
-  expect(pinned.limits).toEqual([100, 0, 100]);
+  expect(pinned.limits).toEqual([0, 100]);
   expect(pinned.sentence).not.toContain('2,000 keys');
 });
 

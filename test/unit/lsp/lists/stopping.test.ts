@@ -19,7 +19,8 @@ async function connected() {
   const stall = () => {
     state.stalled = true;
     const before = etcd.calls.length;
-    return () => waitFor(() => etcd.calls[before]);
+    return () =>
+      waitFor(() => etcd.calls.slice(before).find(({ method }) => method.includes('Range')));
   };
   return { client, stall };
 }

@@ -1,3 +1,4 @@
+import type { ReplySize } from '#engine/etcd/errors';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import type { Log } from '#common/process/log';
@@ -51,13 +52,13 @@ function recordingLog(): Log & { readonly lines: string[] } {
 }
 
 /** An etcd whose replies exceed the byte budget above 10 keys. */
-function largeObjects(count = 40) {
+function largeObjects(count = 40, replySize?: ReplySize) {
   const stored = Array.from({ length: count }, (_, i) => 100 + i);
   const asked: (bigint | undefined)[] = [];
   const range = (request: RangeRequest): Promise<RangeReply> => {
     const limit = request.countOnly === true ? 0 : Number(request.limit);
     asked.push(request.limit);
-    if (limit > 10) return Promise.reject(scriptedError('replyTooLarge'));
+    if (limit > 10) return Promise.reject(scriptedError('replyTooLarge').with({ replySize }));
     const left = stored.filter((i) => Buffer.compare(utf8(key(i)), request.key) >= 0);
     return Promise.resolve(reply(left.slice(0, limit), left.length));
   };
@@ -90,6 +91,12 @@ describe('a paged list', () => {
     expect(items).toHaveLength(15);
     expect(asked).toEqual([15n, 7n, 7n, 7n, 7n, 7n]);
     expect(receipt.requests[0]).toMatchObject({ error: { code: 'replyTooLarge' } });
+  });
+
+  it('shrinks the page in one step if etcd names the size of its reply', async () => {
+    const { reader, asked } = largeObjects(40, { bytes: 4000, limitBytes: 1000 });
+    await testStore({ etcd: reader }).getList(listOptions({ limit: 40n }));
+    expect(asked).toEqual([40n, 10n, 10n, 10n, 10n]);
   });
 
   it('keeps the remaining count correct after halving a page', async () => {
