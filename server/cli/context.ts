@@ -2,6 +2,8 @@
 import type { Readable } from 'node:stream';
 import type { Clock } from '#common/time/clock';
 import { cellText } from '#common/text/escape';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { PreparedList } from '#engine/lists/prepare';
 import type { PinnedKubeconfig } from '#engine/sources/apiServer/client/pinnedKubeconfig';
 import { StoppedError, type CliError } from './exit';
 import type { PrintedItem } from './output/rows';
@@ -47,6 +49,9 @@ export interface Context {
   readonly pinned?: PinnedKubeconfig | undefined;
   /** Set if `explain` only checks the size of an assistant's list. */
   readonly isSizeCheck?: boolean | undefined;
+  /** Set for an assistant's list on etcd. Called before the first page, and rejects to refuse it. */
+  readonly beforeList?:
+    ((list: PreparedList, etcd: EtcdReader, signal: AbortSignal) => Promise<void>) | undefined;
   /** Set for an assistant's list, since `-o name` prints no namespaces. Gets the rows before they are printed. */
   readonly onListed?: ((items: readonly PrintedItem[]) => void) | undefined;
   /** Set for an assistant's list on etcd. Gets the sentence on the user's API server, which a JSON receipt lacks. */

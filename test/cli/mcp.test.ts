@@ -392,7 +392,7 @@ describe('the tools on an etcd of 60 MB', () => {
       labelSelector: 'a=b',
       limit: 1,
     });
-    expect(json['error']).toMatch(/stopped after [34]\d\.\d MB from etcd/);
+    expect(json['error']).toMatch(/stopped after 25\.\d MB from etcd/);
     expect(json['command']).toMatch(/^etcd-list get configmaps .*--limit=1 --output=name$/);
   });
 

@@ -1,18 +1,16 @@
 /** The tool `run_list`: one page, at a bounded cost. */
+import { sum } from '#common/collections/sum';
 import { bytesText, mebibytes } from '#common/text/numbers';
 import type { Figure } from '#common/text/estimatedFigure';
 import { FILTERS, type FilterName } from '#common/text/listFilters';
 import type { RequestCost } from '#explain/cost/model';
-import { failure } from '../exit';
 import type { ExplainAnswer } from '../explain/explainOutput';
 import { namespaceText } from '../output/name';
 import type { ReceiptLine } from '../receipts/receiptJson';
+import { EtcdBound, NARROW_IT } from './etcdBound';
 import { flagsOf } from './flagsOf';
+import { MAX_TOOL_BYTES } from './readBound';
 import { ToolError, type ToolCall } from './toolCall';
-
-/** A list stops before the next reply could take it past this. */
-export const MAX_LIST_BYTES = 48 * 1024 * 1024;
-const MAX_REPLY_BYTES = 16 * 1024 * 1024;
 
 export const OFFERED_FILTERS = FILTERS.filter(({ inMcp }) => inMcp);
 
@@ -23,8 +21,6 @@ export interface ListInput extends Readonly<Partial<Record<FilterName, string | 
   readonly continue?: string | undefined;
   readonly resourceVersion?: string | undefined;
 }
-
-const NARROW_IT = 'Name a namespace, or ask the user to run the command';
 
 export async function runBoundedList(input: ListInput, call: ToolCall): Promise<object> {
   const { resource, namespace, limit, resourceVersion } = input;
@@ -51,9 +47,9 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
 
   const receipt: ReceiptLine[] = [];
   const namespaces: string[] = [];
-  let bytes = 0;
   let yourApiServer: string | undefined;
-  const replyBytes = Math.min(MAX_REPLY_BYTES, byteBudget);
+  const replyBytes = Math.min(MAX_TOOL_BYTES, byteBudget);
+  const bound = source === 'etcd' ? new EtcdBound(limit, replyBytes) : undefined;
 
   // A stream reports its bytes only at its end.
   const bounds = flagsOf({
@@ -62,16 +58,12 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
   });
   const output = await call
     .run([...command, '--receipt=json', ...bounds], {
+      beforeList: bound && ((...given) => bound.refuseLargePage(...given)),
       onListed: (items) => namespaces.push(...items.map(namespaceText)),
       onServerCost: (sentence) => (yourApiServer = sentence),
       onReceipt: (line) => {
         receipt.push(line);
-        if (line.type === 'request') bytes += line.bytes;
-        return source === 'etcd' && bytes + replyBytes > MAX_LIST_BYTES
-          ? failure(
-              `stopped after ${bytesText(bytes)} from etcd, before the page was full. ${NARROW_IT}`,
-            )
-          : undefined;
+        return line.type === 'request' ? bound?.afterRequest(line) : undefined;
       },
     })
     .finally(() => call.offer(command));
@@ -82,7 +74,7 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
     receipt: receipt.find(({ type }) => type === 'total' || type === 'apiServer'),
     ...(yourApiServer !== undefined && { yourApiServer }),
     ...(requests.length > 0 && {
-      etcdBytes: bytes,
+      etcdBytes: sum(requests.map(({ bytes }) => bytes)),
       pageSizes: requests.map(({ keys }) => keys).join(' '),
     }),
     ...(source === 'context' && describeBytes(input, names.length, cost)),
@@ -160,12 +152,12 @@ async function refuseIfLarge(
   if (cost?.etcd.keys?.high === 0 || way === 'otherServer') return cost;
 
   const bytes = expectedRead(cost, 'bytes') ?? guessSecretBytes(explained);
-  if (bytes !== undefined && bytes <= MAX_LIST_BYTES) return cost;
+  if (bytes !== undefined && bytes <= MAX_TOOL_BYTES) return cost;
 
   call.offer(command);
   const size = bytes === undefined ? 'an unknown amount' : `about ${bytesText(bytes)}`;
   throw new ToolError(
-    `this list would read ${size} from etcd, and a tool may read ${mebibytes(MAX_LIST_BYTES)}. ${NARROW_IT}`,
+    `this list would read ${size} from etcd, and a tool may read ${mebibytes(MAX_TOOL_BYTES)}. ${NARROW_IT}`,
     { answer },
   );
 }

@@ -26,7 +26,10 @@ interface Setting {
   readonly findRoots: () => Promise<readonly string[]>;
 }
 
-interface RunOptions extends Pick<Context, 'isSizeCheck' | 'onListed' | 'onServerCost'> {
+interface RunOptions extends Pick<
+  Context,
+  'isSizeCheck' | 'beforeList' | 'onListed' | 'onServerCost'
+> {
   readonly input?: string;
   /** Gets each line of a receipt. An error that it returns ends the command. */
   readonly onReceipt?: (line: ReceiptLine) => CliError | undefined;
@@ -138,6 +141,7 @@ export class ToolCall {
       clock: context.clock,
       pinned: context.pinned,
       isSizeCheck: options.isSizeCheck,
+      beforeList: options.beforeList,
       onListed: options.onListed,
       onServerCost: options.onServerCost,
       onReceipt,

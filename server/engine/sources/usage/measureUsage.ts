@@ -36,6 +36,8 @@ export interface UsageOptions {
   readonly root: string;
   readonly signal: AbortSignal;
   readonly isExact: boolean;
+  /** The most to read unasked, in place of `MAX_USUAL_BYTES`. */
+  readonly maxBytes?: number | undefined;
   /** Called with the resource that is measured, the keys read of it, and the bytes read in all. */
   readonly onProgress: (resource: string, keys: number, readBytes: number) => void;
   /** Called before each resource is read. The result sees its keys and values. */
@@ -59,7 +61,7 @@ export async function measureUsage(options: UsageOptions): Promise<MeasuredUsage
   const { prefixes, cut } = await findPrefixes({ ...options, etcd });
   const parts = prefixes.flatMap((stored) => selectPart({ ...options, etcd }, stored) ?? []);
   const nextBudget = (): ReadBudget | undefined =>
-    isExact ? undefined : chooseBudget(databases, counting.cost.bytes);
+    isExact ? undefined : chooseBudget(databases, counting.cost.bytes, options.maxBytes);
   const first = nextBudget();
   const pages = readAhead(
     parts.map(({ range }) => readMeasuredPages(range, first)),

@@ -12,14 +12,13 @@ export const SPARING: ReadBudget = { wholeBytes: 4 * MB, sampleObjects: 200, sam
 export function chooseBudget(
   databases: readonly DatabaseUsage[],
   readBytes: number,
+  maxBytes = MAX_USUAL_BYTES,
 ): ReadBudget | undefined {
   // Only a snapshot has `oldBytes`. Reading a file costs no server anything.
   if (databases.some(({ oldBytes }) => oldBytes !== undefined)) return undefined;
 
-  const isSmall = databases.some(
-    ({ inUseBytes }) => inUseBytes > 0 && inUseBytes <= MAX_USUAL_BYTES,
-  );
-  const left = MAX_USUAL_BYTES - readBytes;
+  const isSmall = databases.some(({ inUseBytes }) => inUseBytes > 0 && inUseBytes <= maxBytes);
+  const left = maxBytes - readBytes;
   if (isSmall && left >= 0) return undefined;
   if (left < USUAL.sampleBytes) return SPARING;
   return { ...USUAL, wholeBytes: Math.min(USUAL.wholeBytes, left) };
