@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import type { HistoryEntry, ListQuery, ListRow } from '#protocol/model';
 import { cheaperRun, chooseOffer } from '../../../../webview/panel/explain/cheaperRun';
+import { explainText } from '../../../../webview/panel/query/paste';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { canPin, isPinned } from '../../../../webview/panel/run/pinnedRun';
 import { hasNextPage, isElsewhere, isRunning } from '../../../../webview/panel/run/run';
@@ -115,7 +116,7 @@ export async function checkScreen(visit: Visit): Promise<void> {
 }
 
 function type({ controller }: Editor, query: Partial<ListQuery>): void {
-  controller.form.edit({ ...emptyQuery, namespace: 'shop', ...query });
+  controller.form.edit({ ...emptyQuery, namespace: 'shop', contains: '', ...query });
   controller.lists.runHere();
 }
 
@@ -155,7 +156,7 @@ const leaving = (isOffered: Move['isOffered'], act: Move['act']): Move => ({
   },
 });
 
-const labelFilter = (editor: Editor) =>
+export const labelFilter = (editor: Editor) =>
   rowMenuEntries(rowsOf(editor).slice(0, 1), editor.controller, () => undefined).find((entry) =>
     entry?.text.startsWith('Filter by app='),
   );
@@ -219,6 +220,24 @@ export const MOVES: Readonly<Record<string, Move>> = {
   'run the default query': {
     isOffered: ({ state }) => state.status.state === 'connected',
     act: list({ namespace: '' }).act,
+  },
+  search: list({ limit: '2', contains: 'web' }),
+  paste: {
+    isOffered: ({ state }) => state.status.state === 'connected',
+    act: async (editor) => {
+      await explainText(
+        editor.controller,
+        editor.rpc,
+        'kubectl get pods -n shop -l app=db --chunk-size=3',
+      );
+      await settle();
+      expect(editor.state.trouble).toBeNull();
+      editor.controller.lists.runHere();
+      await settle();
+      const pasted = { resource: 'pods', namespace: 'shop', labelSelector: 'app=db', limit: '3' };
+      expect(editor.state.run?.query).toMatchObject({ ...pasted, resourceVersion: '' });
+      expect(editor.state.run?.query.contains ?? '', 'the text of an earlier search').toBe('');
+    },
   },
   'run on Deployments': list({ resource: 'deployments' }),
   'run at an old revision': list({ limit: '2' }, true),
@@ -287,8 +306,12 @@ export const MOVES: Readonly<Record<string, Move>> = {
   'filter by a label': leaving(
     (editor) => hasRow(editor) && labelFilter(editor) !== undefined,
     async (editor) => {
+      const { view } = screenOf(editor);
+      const { extent } = editor.controller.trail.listOf(editor.state.run!);
       labelFilter(editor)!.act();
       await settle();
+      expect(screenOf(editor).view, 'the filter and the sort').toEqual(view);
+      await expectPages(editor, extent === 'all' ? Infinity : extent);
       const terms = editor.state.query.labelSelector.split(',');
       expect(terms).toEqual([...new Set(terms)]);
     },
