@@ -4,9 +4,11 @@ import { cellText } from './escape';
 /** Null and undefined become empty cells. */
 type Value = string | number | null | undefined;
 
+const NEGATIVE_NUMBER = /^-\d+(?:\.\d+)?(?:e[-+]?\d+)?$/;
+
 /** Puts an apostrophe before text that a spreadsheet would run as a formula. */
 export const inertText = (text: string): string =>
-  /^[=+\-@\t\r\n|%]/.test(text) ? `'${text}` : text;
+  /^[=+\-@\t\r\n|%]/.test(text) && !NEGATIVE_NUMBER.test(text) ? `'${text}` : text;
 
 /** A spreadsheet that splits at semicolons or tabs ignores our quotes, and starts a cell here. */
 const INNER_FORMULA = /[;\t\r\n](?=[" ]*[=+\-@|%])/g;

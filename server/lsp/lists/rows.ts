@@ -7,6 +7,7 @@ import { keyText } from '#engine/kube/print/keyText';
 import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '#engine/kube/print/printable';
 import { mayBeSecret } from '#engine/kube/print/secrets';
 import { findColumns } from '#engine/kube/columns/builtInColumns';
+import { RFC3339 } from '#engine/kube/columns/customColumns';
 import { parseLayout } from '#engine/kube/columns/resourceColumns';
 import type { RowCells, TableColumns } from '#engine/kube/columns/tableColumns';
 import type { ListRow } from '#protocol/model';
@@ -86,8 +87,12 @@ function shownCells(object: StoredObject, key: Uint8Array, read: CellReader): Ro
   const { cells: printed, times } = read(object);
   const cells = printed.map((text) => (isHidden ? MASK : withoutSecretData(text, object, key)));
 
-  // A cell that is masked or `<unknown>` gets no time.
-  const shownTime = (time: string, at: number): string => (/^\d/.test(cells[at] ?? '') ? time : '');
+  // A cell that is masked or `<unknown>` gets no time. kubectl prints a future one as `<invalid>`.
+  const shownTime = (time: string, at: number): string => {
+    const isFuture = cells[at] === '<invalid>' && RFC3339.test(time);
+    return isFuture || /^\d/.test(cells[at] ?? '') ? time : '';
+  };
+
   return { cells, ...(times && { times: times.map(shownTime) }) };
 }
 

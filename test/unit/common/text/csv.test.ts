@@ -10,7 +10,17 @@ it('writes numbers as they are, nothing for unknown values, and no formulas', ()
         [null, undefined],
       ],
     ),
-  ).toBe(`'=a,"b,c"\r\n-2,'-2\r\n,\r\n`);
+  ).toBe(`'=a,"b,c"\r\n-2,-2\r\n,\r\n`);
+});
+
+it.each([
+  ['-3', '-3'],
+  ['-1.5e-7', '-1.5e-7'],
+  ['-3+1', "'-3+1"],
+  ['-A1', "'-A1"],
+  ['+3', "'+3"],
+])('writes the text %s as %s', (text, cell) => {
+  expect(csvText(['a'], [[text]])).toBe(`a\r\n${cell}\r\n`);
 });
 
 it('escapes control characters unless asked to keep them', () => {

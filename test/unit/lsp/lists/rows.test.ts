@@ -56,6 +56,7 @@ it.each([
   [columnsOf('cronjobs'), { status: { lastScheduleTime: LAST } }, { 'LAST SCHEDULE': LAST }],
   [renewed, { count: '3', renewed: LAST }, { RENEWED: LAST }],
   [renewed, { renewed: 'soon' }, {}],
+  [renewed, { renewed: '2999-01-01T00:00:00Z' }, { RENEWED: '2999-01-01T00:00:00Z' }],
 ])('gives a row the times behind its ages (%#)', (columns, fields, wanted) => {
   const value = utf8(
     JSON.stringify({ apiVersion: 'v1', kind: 'X', metadata: { name: 'x' }, ...fields }),

@@ -23,7 +23,7 @@ describe('CSV', () => {
     );
   });
 
-  it.each(['=1+1', '+1', '-1', '@sum(a1)', '\t1', '|calc', '%0a'])(
+  it.each(['=1+1', '+1', '-1+1', '@sum(a1)', '\t1', '|calc', '%0a'])(
     'keeps %j from being a formula',
     (name) => {
       expect(csvCells(name)).toContain(`'${name}`);
