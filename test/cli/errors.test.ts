@@ -310,7 +310,7 @@ describe('compacted revisions exit with 3', () => {
         ?.split(' ') ?? [];
     const { code: goneOn, stdout, stderr: notes } = await runCommand(next);
     expect([goneOn, stdout.split('\n')[0]]).toEqual([0, 'pod/pod-011']);
-    expect(notes).toContain('note: This list mixes two revisions');
+    expect(notes).toContain('note: This list mixes revisions');
   });
 });
 

@@ -9,8 +9,12 @@ export function addTotals(before: ListTotal | null, last: ListTotal, limit: stri
 }
 
 export function addServed(before: ServedTotal, { counts, ...last }: ServedTotal): ServedTotal {
+  // A list that broke off between two requests still has the token of its last page.
+  const hasFailed = before.error !== undefined && before.continue === '';
+  const failedRequests = (before.failedRequests ?? 0) + Number(hasFailed);
   const sum = {
     ...last,
+    ...(failedRequests > 0 && { failedRequests }),
     resourceVersion: last.resourceVersion ?? before.resourceVersion,
     requests: before.requests + last.requests,
     returned: before.returned + last.returned,

@@ -46,7 +46,7 @@ export function measuredPlan(run: MeasuredRun): CostPlan {
     got: {
       ...got,
       rows: asSent(total).returned,
-      pages: total.requests,
+      pages: total.requests - (total.failedRequests ?? 0),
       bytes: total.bytes,
       ...(form && { form }),
     },

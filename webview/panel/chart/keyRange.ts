@@ -19,7 +19,7 @@ export interface KeyRange {
   /** Undefined until etcd has sent a count. */
   readonly unread: number | undefined;
   readonly matched: number;
-  /** Keys that one page left unused, and that a later page fetched again. */
+  /** Keys that were fetched again, since a page left them unused or was interrupted. */
   readonly refetched: number;
   /** The keys that each request evaluated, in order. */
   readonly steps: readonly number[];
@@ -107,7 +107,7 @@ export function keyRangeOf(run: Run): KeyRange | undefined {
     unused: reach - evaluated,
     unread: end === undefined ? undefined : Math.max(0, end - reach),
     matched: sum(reads.map(({ matched }) => matched)),
-    refetched: sum(reads.map(({ keys }) => keys)) - reach,
+    refetched: sum(listReads(run).map(({ keys }) => keys)) - reach,
     steps,
   };
 }

@@ -38,7 +38,7 @@ describe('readingNotices', () => {
     const token = (rv: number): string =>
       Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv, start: 'a' })).toString('base64url');
     expect(texts({ token: token(-1) }, 'auto')).toEqual([
-      expect.stringMatching(/^This list mixes two revisions.* its objects may repeat/),
+      expect.stringMatching(/^This list mixes revisions.* its objects may repeat/),
     ]);
     expect([token(7), 'damaged'].flatMap((each) => texts({ token: each }, 'auto'))).toEqual([]);
   });

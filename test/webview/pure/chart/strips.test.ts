@@ -110,6 +110,7 @@ describe('the strip of keys', () => {
     for (const run of [stopped, resumed]) {
       expect(keyRangeOf(run)).toMatchObject({ evaluated: 100, unread: 900 });
     }
+    expect(keyRangeOf(resumed)?.refetched).toBe(100);
   });
 });
 

@@ -1,6 +1,8 @@
 /** A list through an API server: its sums and its texts. */
 import { describe, expect, it } from 'vitest';
 import { addTotals } from '#protocol/costs/addTotals';
+import { measuredPlan } from '#protocol/costs/measuredPlan';
+import { yourSentence } from '#protocol/wording/planSentences';
 import { valueIfValid } from '#protocol/messages/schema';
 import type { ServedTotal, WorkedOut } from '#protocol/costs/served';
 import { chartContent } from '../../../../webview/panel/chart/chartContent';
@@ -205,4 +207,23 @@ it.each([
   const state = reduce(initialState(), { type: 'status', status });
   const entry = { ...data.history[0]!, connection: name };
   expect(reduce(state, { type: 'past', entry }).intended !== null).toBe(isOther);
+});
+
+it.each([
+  ['a request that got a 410', '', 2],
+  ['the page before a stop', 'more', 3],
+])('counts the pages of a list that was continued after %s', (_, token, pages) => {
+  const error = { code: 'expired', message: '' };
+  const failed = servedTotal({ requests: 2, continue: token, error });
+  const total = addTotals(failed, servedTotal({ requests: 1 }), '100');
+  expect(measuredPlan({ total, state: 'done' }).got.pages).toBe(pages);
+});
+
+it.each([
+  [0, /reads no keys from etcd\.$/],
+  [5, /, since it has no watch cache for this resource\.$/],
+])('says why a server read etcd only if it got keys: %d', (keys, text) => {
+  const plan = measuredPlan({ total: servedTotal(), state: 'done' });
+  const yours = { ...plan.yours!, lane: fromEtcd(keys, 1), whyEtcd: 'noCache' } as const;
+  expect(yourSentence(plan, yours)).toMatch(text);
 });
