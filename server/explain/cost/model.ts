@@ -19,6 +19,8 @@ export interface KnownObjects extends ResourceFacts {
   readonly pages?: number | undefined;
   /** The client stopped after this many pages of a walk. Default: it reads all. */
   readonly pagesRead?: number | undefined;
+  /** The keys that a run has read from etcd. A saving is counted from no other figure. */
+  readonly keysOfRun?: number | undefined;
 }
 
 export type RequestKind =

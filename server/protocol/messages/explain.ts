@@ -38,6 +38,8 @@ export const ExplainParams = record({
     record({
       isWalk: flag,
       served: v.exactOptional(ServedTotal),
+      /** The keys from etcd that the run's plan shows. */
+      keys: v.exactOptional(number),
       /** Set while the run has only its first page, and more follow. */
       firstPageMs: v.exactOptional(number),
       /** The figures of a run on etcd, if the inputs above are others. They replace a sample's. */

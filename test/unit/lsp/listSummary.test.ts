@@ -17,13 +17,15 @@ interface KnownBefore {
   /** Objects by resource, as the metrics count them. */
   readonly counts?: Readonly<Record<string, number>>;
   readonly sample?: StoredKeys;
+  /** The keys that the run's plan shows. */
+  readonly keys?: number;
 }
 
 function afterRun(
   query: string,
   over: Partial<ServedTotal>,
   version = 'v1.34.3',
-  { counts = {}, sample }: KnownBefore = {},
+  { counts = {}, sample, keys }: KnownBefore = {},
 ) {
   const origin = { kind: 'context', name: 'prod' } as const;
   const stored = new Map(
@@ -48,6 +50,7 @@ function afterRun(
   return listSummary(explained, {
     isWalk: served.requests > 1 && served.continue === '',
     served,
+    ...(keys !== undefined && { keys }),
     ...pace,
   });
 }
@@ -216,4 +219,14 @@ describe('the figures of a list with several pages', () => {
     expect(figuresOf('pods', 'v1.33.4')?.etcdKeys).toBe('400');
     expect(figuresOf('pods', 'v1.38.0')?.etcdKeys).toBe('0');
   });
+});
+
+it.each([
+  [43, /^all reads from etcd$/],
+  [389, /^up to 389 keys from etcd/],
+])('counts a saving only from the %d keys that the run has read', (keys, saves) => {
+  const run = { returned: 20, counts: { etcd: { fetched: keys }, otherLists: 0 } };
+  const known = { counts: { pods: 389 }, keys };
+  const { cheaper } = afterRun('list pods -l app=web --limit=20', run, 'v1.30.3', known);
+  expect(cheaper.find(({ name }) => name === 'resourceVersion0')?.saves).toMatch(saves);
 });

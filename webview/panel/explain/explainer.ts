@@ -24,6 +24,7 @@ import type { ExplainState } from './explainState';
 import { failureOfError } from '../failures';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { Latest } from '../latest';
+import { figuresOf } from '../run/pinnedRun';
 import { completePages, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
 import { hasSeveralLists } from '../run/whyRun';
@@ -247,17 +248,19 @@ function runOf({ run: shown, query, explain, status }: PanelState): ExplainParam
 
   const isWhole = total.continue === '';
   const pace = !isWhole && run.tokens.length === 1 && { firstPageMs: listCost(total).durationMs };
+  const { keys } = figuresOf(run);
+  const figures = { ...pace, ...(keys !== undefined && { keys }) };
   if (!isServed(total)) {
     const isWalk = isWhole && hasSeveralLists(run, total);
-    if (explain.givenBy === 'run') return { isWalk, ...pace };
+    if (explain.givenBy === 'run') return { isWalk, ...figures };
 
     const hasTyped = explain.givenBy === 'user' && explain.given.keys !== '';
     const given = !hasTyped && isComparable(run, status) && givenByRun(run);
-    return given ? { isWalk, given, ...pace } : undefined;
+    return given ? { isWalk, given, ...figures } : undefined;
   }
 
   return isComparable(run, status)
-    ? { ...servedRun(total, wholeEtcdCost(run)), ...pace }
+    ? { ...servedRun(total, wholeEtcdCost(run)), ...figures }
     : undefined;
 }
 
@@ -326,6 +329,7 @@ export function basisText({ basis, needsCounts }: ListSummary, state: PanelState
 const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
   a?.isWalk === b?.isWalk &&
   JSON.stringify(a?.served) === JSON.stringify(b?.served) &&
+  a?.keys === b?.keys &&
   a?.firstPageMs === b?.firstPageMs &&
   JSON.stringify(a?.given) === JSON.stringify(b?.given);
 
