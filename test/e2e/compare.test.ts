@@ -30,11 +30,15 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.openFile('ways.etcdlist');
     await code.palette('etcd LIST: Compare ways to read');
     const page = await code.panelFrame(title);
-    await page.getByText(/^The comparison reads this list 4 times from demo, about /).waitFor();
+    await page
+      .getByText(/^The comparison reads the first page of this list 4 times from demo, about /)
+      .waitFor();
     await page.getByRole('row', { name: /^Stream ~1 .* [kM]B$/ }).waitFor();
     await pictures(code, 'question');
     await page.getByRole('button', { name: 'Read and compare' }).press('Enter');
-    await page.getByText(/^All 4 ways returned the same 10 objects on demo, /).waitFor();
+    await page
+      .getByText(/^All 4 ways returned the same first page of 10 objects on demo, /)
+      .waitFor();
     expect(await page.getByRole('table', { name: 'Requests' }).locator('.fill').count()).toBe(4);
     expect(await accessibilityFaults(page)).toEqual([]);
     await pictures(code, 'compared');
@@ -46,7 +50,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.statusBarItem(/^etcd old/).waitFor();
     const page = await code.panelFrame(title);
     await page.getByRole('button', { name: 'Compare again…' }).click();
-    await page.getByText(/^The comparison reads this list 3 times from old, /).waitFor();
+    await page
+      .getByText(/^The comparison reads the first page of this list 3 times from old, /)
+      .waitFor();
     await page.getByRole('row', { name: 'Stream This etcd has no RangeStream' }).waitFor();
     await page.getByRole('button', { name: 'Cancel' }).click();
     await code.page.getByRole('tab', { name: title }).waitFor({ state: 'hidden' });

@@ -112,7 +112,8 @@ function verdictText({ ways }: Comparison, subject: ComparedSubject, isFinished:
 
   if (done.length === 1) return `Only one way could run on ${subject.source}.`;
 
-  const same = `All ${done.length} ways returned the same ${counted(first.returned, 'object')} on ${subject.source}`;
+  const page = subject.toTheEnd ? '' : 'first page of ';
+  const same = `All ${done.length} ways returned the same ${page}${counted(first.returned, 'object')} on ${subject.source}`;
   const fewest = Math.min(...done.map(({ requests }) => requests));
   const doubling = done.find(({ way }) => way === 'pages');
   if (fewest === doubling?.requests) {

@@ -55,9 +55,10 @@ export function describeForecast(
     .map(({ way }) => wayTitles[way].toLowerCase());
   const hasStream = forecasts.some(({ way, estimate }) => way === 'stream' && estimate);
   const closesStream = hasStream && isOurWay('stream', subject);
+  const part = subject.toTheEnd ? 'this list' : 'the first page of this list';
   return {
     verdict: [
-      `The comparison reads this list ${counted(runs.length, 'time')} from ${subject.source}, ${size} in all.`,
+      `The comparison reads ${part} ${counted(runs.length, 'time')} from ${subject.source}, ${size} in all.`,
     ],
     findings: [],
     tables: [table],

@@ -196,7 +196,9 @@ describe('compare', () => {
     expect([code, rows]).toEqual([0, []]);
     expect(questions).toEqual(['Read it in 4 ways, each 2 times? [y/N] ']);
     expect(notes.slice(0, 10)).toEqual([
-      expect.stringMatching(/^The comparison reads this list 8 times from this etcd, about /),
+      expect.stringMatching(
+        /^The comparison reads the first page of this list 8 times from this etcd, about /,
+      ),
       '',
       expect.stringMatching(/^WAY +REQUESTS +KEYS +BYTES$/),
       expect.stringMatching(/^Doubling pages +(~4|\d to \d) +~?\d/),
@@ -233,7 +235,7 @@ describe('compare', () => {
     const { code, rows } = await run('compare pods -l app=nginx --limit=5 --yes');
     expect(code).toBe(0);
     const [verdict, table = '', notes] = rows.join('').split('\n\n');
-    expect(verdict).toMatch(/^All 4 ways returned the same 5 objects/);
+    expect(verdict).toMatch(/^All 4 ways returned the same first page of 5 objects/);
     const [header, ...ways] = table.split('\n');
     expect(header).toMatch(
       /^WAY +REQUESTS +FETCHED +OVER-FETCHED +EVALUATED +RETURNED +BYTES +LARGEST REPLY +TIME$/,

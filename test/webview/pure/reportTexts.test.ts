@@ -8,10 +8,10 @@ const { forecast, estimates, sample, subject, finishedWay, healthy, broken } = r
 
 it('counts only the ways that this etcd supports in the question', () => {
   expect(forecast.report.verdict[0]).toBe(
-    'The comparison reads this list 4 times from prod, about 88.7 MB in all.',
+    'The comparison reads the first page of this list 4 times from prod, about 88.7 MB in all.',
   );
   expect(reports.forecastWithoutStream.report.verdict[0]).toBe(
-    'The comparison reads this list 3 times from prod, about 68.2 MB in all.',
+    'The comparison reads the first page of this list 3 times from prod, about 68.2 MB in all.',
   );
 });
 
@@ -66,7 +66,7 @@ it.each([
     finishedWay('adaptive', adaptive),
   ];
   expect(reports.comparedOf(ways).report.verdict[0]).toBe(
-    `All 3 ways returned the same 100 objects on prod, and ${end}`,
+    `All 3 ways returned the same first page of 100 objects on prod, and ${end}`,
   );
 });
 
