@@ -18,7 +18,7 @@ import { PLAIN_VIEW, type ListToRun, type RowView } from '#protocol/queries/pane
 import { sameQuery } from '#protocol/queries/sameQuery';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './query/demoExample';
-import { canPin, figuresOf, isPinned } from './run/pinnedRun';
+import { canPin, figuresOf, isPinned, resourceNamesOf } from './run/pinnedRun';
 import { emptyQuery, fullResourceName, sameSelection } from './query/query';
 import {
   clusterKey,
@@ -202,8 +202,7 @@ function pinBeside(state: PanelState, query: ListQuery): PanelState['pinned'] {
   const { pinned, isPinAutomatic, resources } = state;
   if (!pinned || !isPinAutomatic) return pinned;
 
-  // `resources` is empty until the user enters the resource's box.
-  const names = [fullResourceName(pinned.run.query, resources), pinned.run.columns?.resource];
+  const names = resourceNamesOf(pinned.run, resources);
   return names.includes(fullResourceName(query, resources)) ? pinned : null;
 }
 
@@ -294,7 +293,7 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
         view: message.entry.view ?? PLAIN_VIEW,
         pinned: pinBeside(state, message.entry.query),
         watch: noWatch,
-        intended: unmet(intendedByEntry(message.entry, state.connections), state.status),
+        intended: intendedByPast(state, message.entry),
         tab: 'roundTrips',
       };
     case 'back':
@@ -314,6 +313,15 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
         ? { ...state, token: reduceToken(state.token, message) }
         : { ...state, explain: reduceExplain(state.explain, message) };
   }
+}
+
+/** Without a connection, Run is disabled, so the banner must offer the run's source at once. */
+function intendedByPast(
+  { connections, status }: PanelState,
+  entry: HistoryEntry,
+): IntendedSource | null {
+  const isShown = status.state === 'disconnected';
+  return unmet({ ...intendedByEntry(entry, connections), isShown }, status);
 }
 
 /** Shows the screen that a link left. Its watch is off until it has started again. */

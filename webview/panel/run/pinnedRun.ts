@@ -13,6 +13,8 @@ import { listText } from '#protocol/wording/queryText';
 import { sameSource } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { isServed } from '#protocol/costs/served';
+import type { ResourceEntry } from '#protocol/model';
+import { fullResourceName } from '../query/query';
 import { isOfOtherSource, isRunning, progressOf, type Run } from './run';
 import { barsOf } from './runPages';
 import { planOfRun } from './runPlan';
@@ -76,6 +78,20 @@ export function runLabel(run: Run, status: ConnectionStatus): string {
   );
   const isOpen = status.state === 'connected' && !isOfOtherSource(run, status);
   return isOpen ? label : `${label} · ${connection}`;
+}
+
+/** The names by which a run's resource is known. `resources` is empty until the user enters its box. */
+export const resourceNamesOf = (run: Run, resources: readonly ResourceEntry[]): string[] => [
+  fullResourceName(run.query, resources),
+  ...(run.columns ? [run.columns.resource] : []),
+];
+
+export function listSameResource(a: Run, b: Run, resources: readonly ResourceEntry[]): boolean {
+  // A past run has no columns, but knows its kind.
+  if (a.kind && b.kind) return a.kind.one === b.kind.one;
+
+  const names = resourceNamesOf(a, resources);
+  return resourceNamesOf(b, resources).some((name) => names.includes(name));
 }
 
 /** Whether both runs did the same job: neither has stopped short of the rows that the other returned. */

@@ -12,6 +12,7 @@ import {
   figuresOf,
   figureTexts,
   largestReplyText,
+  listSameResource,
 } from '../../../../webview/panel/run/pinnedRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
@@ -147,4 +148,19 @@ it('warns of later matches only if a list in all namespaces was narrowed to one,
   expect(cautions(within('web'), within('shop'))).toEqual([]);
   expect(cautions(within(''), within('shop', 'services'))).toEqual([]);
   expect(cautions(within(''), { ...within('shop'), returned: 3 })).toEqual([]);
+});
+
+it.each([
+  ['pods', undefined, true],
+  ['po', 'Pod', true],
+  ['services', undefined, false],
+  ['services', 'Service', false],
+])('compares a pin of pods with %s of the kind %s: %s', (resource, one, isSame) => {
+  const pods = { ...started, kind: { one: 'Pod', many: 'Pods' } };
+  const other = {
+    ...started,
+    query: { ...emptyQuery, resource },
+    kind: one ? { one, many: '' } : null,
+  };
+  expect(listSameResource(pods, other, [])).toBe(isSame);
 });

@@ -10,6 +10,7 @@ import {
   figureTexts,
   isPinned,
   largestReplyText,
+  listSameResource,
   otherRowsText,
   runLabel,
 } from '../../run/pinnedRun';
@@ -17,6 +18,7 @@ import { focusById, type ViewProps } from '../view';
 
 const UNEQUAL_WORK =
   'The runs are not compared, because one was stopped or has more pages to read.';
+const OTHER_RESOURCE = 'The runs are not compared, because they list different resources.';
 
 export function Pinned({ state, controller: { store } }: ViewProps): VNode | null {
   const { pinned, run, status } = state;
@@ -24,14 +26,15 @@ export function Pinned({ state, controller: { store } }: ViewProps): VNode | nul
 
   const now = run && !run.failure && !isPinned(run, pinned) ? figuresOf(run) : undefined;
   const ended = canPin(run) ? now : undefined;
-  const compared = ended && didSameJob(pinned, ended) ? ended : undefined;
+  const isOfOtherResource = ended && !listSameResource(pinned.run, ended.run, state.resources);
+  const compared = ended && !isOfOtherResource && didSameJob(pinned, ended) ? ended : undefined;
   const changes = ended && [
     otherRowsText(pinned, ended),
     ...(compared
       ? [apiRequestsText(pinned, ended), largestReplyText(pinned, ended)]
       : [UNEQUAL_WORK]),
   ];
-  const lead = changes?.filter(Boolean).join(' ');
+  const lead = isOfOtherResource ? OTHER_RESOURCE : changes?.filter(Boolean).join(' ');
   const unpin = (): void => {
     store.dispatch({ type: 'pin', isOn: false });
     focusById('more-button');
