@@ -10,6 +10,7 @@ import {
   fieldsText,
   historyNotes,
   mayReplay,
+  partialSearchText,
   replayQuestion,
   unsearchedText,
   writerText,
@@ -134,6 +135,8 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
     const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(handle.name)}`;
     const notes = [`${heading(history, subject)} ${place}`, ...historyNotes(history)];
+    const partial = isUnread(history) ? undefined : partialSearchText(history);
+    if (partial !== undefined) notes.unshift(partial);
     if (damage !== undefined) notes.unshift(damage);
     if (unsearched) notes.push(unsearchedText(unsearched));
 
@@ -193,12 +196,13 @@ function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
   const { revision, type, writer, time } = change;
   const label =
     `Revision ${revision} ${type} ${key === undefined ? change.key : fieldsText(change)}`.trim();
-  const description = cellText([writer ?? writerText(change), time].filter(Boolean).join(' · '));
+  const facts = [change.existsAgain && 'exists again', writer ?? writerText(change), time];
+  const description = cellText(facts.filter(Boolean).join(' · '));
   return {
     label,
     description,
     tooltip: `${label} ${description}`,
-    iconPath: new ThemeIcon(ICONS[type]),
+    iconPath: new ThemeIcon(change.existsAgain ? 'check' : ICONS[type]),
   };
 }
 

@@ -32,9 +32,10 @@ export function registerHistory(router: Router, startProgress: StartProgress): v
     return withProgress(call.signal, async ({ signal, ...progress }) => {
       const { readHistory } = await import('#engine/sources/history/readHistory');
       const list = await source.prepare(toListRequest(query), { signal, notice: () => undefined });
+      const selection = key ? { key, onlyDeleted: false } : { onlyDeleted: true };
       return readHistory(
         source,
-        { list, ...(key && { key }), onlyDeleted: !key, limit, withTexts: true, reveal: false },
+        { list, ...selection, missingFirst: !key, limit, withTexts: true, reveal: false },
         { signal, confirmed, ...progress },
       );
     });

@@ -33,13 +33,19 @@ async function start(laterWrites: number) {
 it('needs --yes to replay many revisions', async () => {
   const history = await start(6000);
   const refused = await history('/app/gone');
-  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 500 + 5000 });
-  expect(refused.unsearched).toEqual({ upTo: '1005', revisions: 6004, reason: 'notConfirmed' });
+  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 500 + 2500 });
+  expect(refused.stderr).toMatch(/^warning: searched only the last 2,500 of 6,004 revisions\n/);
+  expect(refused.unsearched).toEqual({ upTo: '3505', revisions: 6004, reason: 'notConfirmed' });
   expect(refused.stderr).toContain('6,004 revisions of all keys. Use --snapshot, or --yes');
   expect(await history('/app/gone', '--yes')).toMatchObject({
     code: 0,
     found: 2,
-    replayed: 500 + 5000 + 6004,
+    replayed: 500 + 6004,
+  });
+  // Here etcd rereads after each batch, which counts too.
+  expect(await history('/busy/', '--deleted')).toMatchObject({
+    code: 1,
+    replayed: 500 + 2500 + 1500,
   });
 });
 
@@ -81,6 +87,8 @@ it('counts what etcd rereads for busy keys, and stops at the limit', async () =>
     reason: 'tooMany',
   });
   expect(stopped).toMatchObject({ code: 1, replayed: 500 + 15_000 + 59_004 });
+  const unlimited = await history('/busy/', '--deleted', '--yes', '--limit=0');
+  expect(unlimited).toMatchObject({ unsearched: { upTo: '25005' }, replayed: 59_004 + 15_000 });
 });
 
 it('advises a prefix for a resource without a definition', async () => {

@@ -10,10 +10,13 @@ import { holdsKubernetes } from '../kubernetesRoots';
 import type { Source } from '../source';
 import { compareStates, withObject, type CompareOptions } from './compareStates';
 import { NoHistoryError } from './errors';
-import { keyBytes, KeyPlaces } from './keyPlaces';
+import { keyBytes, KeyPlaces, type RawKey } from './keyPlaces';
 import type { HistoryOptions, Search, Write } from './search';
 import { countingReader, searchLive } from './searchLive';
 import { searchSnapshot } from './searchSnapshot';
+
+/** Among this many deletions beyond the limit, we still look for objects that are missing. */
+const MAX_SORTED_DELETIONS = 2000;
 
 export interface HistoryQuery extends CompareOptions {
   /** Its label selector must match the state before or after a change. */
@@ -23,6 +26,8 @@ export interface HistoryQuery extends CompareOptions {
   /** Read all keys that start with the list's key, even if it does not end in a slash. */
   readonly isPrefix?: boolean;
   readonly onlyDeleted: boolean;
+  /** Put the deletions of keys that exist again last, so that the limit drops them first. */
+  readonly missingFirst: boolean;
   readonly limit: number;
 }
 
@@ -34,13 +39,15 @@ export async function readHistory(
 ): Promise<History> {
   if (etcd === undefined) throw new NoHistoryError(cannot.history);
 
-  const { list, limit, onlyDeleted } = query;
+  const { list, limit, onlyDeleted, missingFirst } = query;
   const keys = query.key ? { key: query.key } : keysOf(list, query.isPrefix);
   const places = new KeyPlaces(etcd.root);
   const { label } = list.options.predicate;
   const inNamespace = list.target.kind === 'values' ? list.request.namespace : '';
   let unreadable = 0;
+  const lastWrites = new LastWrites();
   const selects = (write: Write): boolean => {
+    if (onlyDeleted) lastWrites.add(write);
     if (onlyDeleted && !write.isDeletion) return false;
     if (keys.rangeEnd === undefined) return true;
     if (inNamespace !== '' && places.find(write.key).namespace !== inNamespace) return false;
@@ -56,7 +63,8 @@ export async function readHistory(
   };
 
   const cost = { requests: 0, bytes: 0, replayedRevisions: 0 };
-  const search = { ...options, keys, onlyDeleted, selects, limit, cost };
+  const kept = missingFirst ? MAX_SORTED_DELETIONS : undefined;
+  const search = { ...options, keys, onlyDeleted, selects, limit, kept, cost };
   const isLive = etcd.reader.visitRevisions === undefined;
   const findWrites = isLive ? searchLive : searchSnapshot;
   const { writes, oldest, latest, unsearched } = await findWrites(etcd.reader, search);
@@ -76,13 +84,16 @@ export async function readHistory(
       name,
       ...(before && { before: String(write.revision - 1) }),
       ...(after && { after: String(Math.max(write.revision, oldest)) }),
+      ...(lastWrites.exists(write.key) && { existsAgain: true }),
       ...compareStates([before, after], etcd, query),
     };
   };
 
+  const rank = ({ key }: Write): number => (lastWrites.exists(key) ? 1 : 0);
+  const ordered = missingFirst ? writes.toSorted((a, b) => rank(a) - rank(b)) : writes;
   const turns = { clock: systemClock, signal: options.signal };
   return {
-    changes: await mapInTurns(writes.slice(0, limit), describe, turns),
+    changes: await mapInTurns(ordered.slice(0, limit), describe, turns),
     oldestRevision: String(oldest),
     latestRevision: String(latest),
     isLive,
@@ -92,6 +103,21 @@ export async function readHistory(
     unreadable,
     cost,
   };
+}
+
+/** Tells which deleted keys exist again. A search sees all writes after each that it finds, so this needs no read. */
+class LastWrites {
+  private readonly byKey = new Map<RawKey, Pick<Write, 'revision' | 'isDeletion'>>();
+
+  add({ key, revision, isDeletion }: Write): void {
+    // A live search goes back in steps, so it may see an older write later.
+    const isNewer = revision > (this.byKey.get(key)?.revision ?? 0);
+    if (isNewer) this.byKey.set(key, { revision, isDeletion });
+  }
+
+  exists(key: RawKey): boolean {
+    return this.byKey.get(key)?.isDeletion === false;
+  }
 }
 
 /** The key or range to search. A key that the user typed is a prefix if it ends in a slash, or with `isPrefix`. */

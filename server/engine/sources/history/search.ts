@@ -28,6 +28,10 @@ export interface Search extends HistoryOptions {
   readonly selects: (write: Write) => boolean;
   /** The search looks for one more write, to tell whether any were left out. */
   readonly limit: number;
+  /** How many of the writes that it comes across the search keeps, if that is more than `limit`. */
+  readonly kept?: number | undefined;
+  /** `keys` are all that is below the storage root. */
+  readonly isWholeRoot?: boolean;
   /** The oldest revision, if it was found before. That saves a binary search. */
   readonly oldest?: number | undefined;
   /** The search adds to it. */
@@ -41,7 +45,9 @@ export interface FoundWrites extends RevisionWindow {
 }
 
 /** Appends a selected write, and drops old ones that the limit would leave out. */
-export function keepNewest(writes: Write[], write: Write, { selects, limit }: Search): void {
+export function keepNewest(writes: Write[], write: Write, search: Search): void {
+  const { selects } = search;
+  const limit = Math.max(search.limit, search.kept ?? 0);
   if (selects(write)) writes.push(write);
   if (writes.length > 2 * limit) writes.splice(0, limit);
 }

@@ -25,28 +25,29 @@ const history: History = {
   cost: { requests: 3, bytes: 0, replayedRevisions: 5000 },
 };
 
-it.each(['notConfirmed', 'earlierObjects'])(
-  'searches on only if the user agrees: %s',
-  async (reason) => {
-    const unsearched = { upTo: '4000', revisions: 9000, reason };
-    const request = vi.fn().mockResolvedValue({ ...history, unsearched });
-    const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
-    const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
-    await view.show({ handle, resource: 'pods' });
-    expect(treeView.message).toMatch(/^Found no deleted pods on prod\..* 4000 were not searched/);
-    const focused = { focus: true, select: false };
-    expect(treeView.reveal).toHaveBeenLastCalledWith(view.getChildren()[0], focused);
-    for (const answer of [undefined, 'Search']) {
-      window.showWarningMessage.mockResolvedValueOnce(answer);
-      await view.open(view.getChildren()[0]);
-    }
-    const subject = { resource: 'pods' };
-    expect(request.mock.calls.map(([, params]: unknown[]) => params)).toMatchObject([
-      { handle, subject, confirmed: false },
-      { handle, subject, confirmed: true },
-    ]);
-  },
-);
+it.each([
+  ['notConfirmed', /^Searched only the last 5,000 of 8,999 revisions\. Found no deleted pods/],
+  ['earlierObjects', /^Found no deleted pods on prod\./],
+])('searches on only if the user agrees: %s', async (reason, start) => {
+  const unsearched = { upTo: '4000', revisions: 9000, reason };
+  const request = vi.fn().mockResolvedValue({ ...history, unsearched });
+  const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  await view.show({ handle, resource: 'pods' });
+  expect(treeView.message).toMatch(start);
+  expect(treeView.message).toContain('4000 were not searched');
+  const focused = { focus: true, select: false };
+  expect(treeView.reveal).toHaveBeenLastCalledWith(view.getChildren()[0], focused);
+  for (const answer of [undefined, 'Search']) {
+    window.showWarningMessage.mockResolvedValueOnce(answer);
+    await view.open(view.getChildren()[0]);
+  }
+  const subject = { resource: 'pods' };
+  expect(request.mock.calls.map(([, params]: unknown[]) => params)).toMatchObject([
+    { handle, subject, confirmed: false },
+    { handle, subject, confirmed: true },
+  ]);
+});
 
 it.each([
   [undefined, [false], 'Did not search the history on prod.'],
@@ -100,6 +101,19 @@ it('offers a recovery only for a deleted Kubernetes object whose last state is s
   expect(await offered()).toMatchObject([{ recovery: { key: '2f61', revision: 7, handle } }]);
   request.mockResolvedValue({ ...history, changes, hasKubernetes: false });
   expect(await offered()).toEqual([]);
+});
+
+it('marks a deleted object that exists again', async () => {
+  const change = { revision: '8', type: 'deleted', key: '/a' };
+  const changes = [change, { ...change, existsAgain: true }];
+  const request = vi.fn().mockResolvedValue({ ...history, changes });
+  const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  await view.show({ handle, resource: 'pods' });
+  expect(view.getChildren().slice(0, 2)).toMatchObject([
+    { description: '', iconPath: { id: 'diff-removed' } },
+    { description: 'exists again', iconPath: { id: 'check' } },
+  ]);
 });
 
 it('folds neighbouring revisions that change only status, and opens each of them', async () => {

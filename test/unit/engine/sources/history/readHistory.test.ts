@@ -181,6 +181,48 @@ describe.each(['etcd', 'a snapshot'])('history on %s', (kind) => {
     expect(await list('--prefix= --limit=2')).toEqual(['8 created p', '7 created a']);
   });
 
+  it('shows and offers the missing objects first, also from beyond the limit', async () => {
+    const { put, remove, sources, list } = await start();
+    const names = 'lost a b c d e f g h'.split(' ');
+    for (const name of names) put(`${MAPS}shop/${name}`, object(name, {}));
+    for (const name of names) remove(`${MAPS}shop/${name}`);
+    for (const name of names.slice(1)) put(`${MAPS}shop/${name}`, object(name, {}));
+    const { stdout, stderr } = await run(
+      'cm --deleted --limit=2',
+      sources()[kind === 'etcd' ? 0 : 1]!,
+    );
+    expect(stdout).toMatch(/NOW\n.* shop\/lost .* missing\n.* shop\/h .* exists again\n$/);
+    expect(stderr).toContain('to get it back: etcd-list recover cm/lost');
+    expect(await list('cm --deleted --limit=2')).toEqual(['19 deleted h', '18 deleted g']);
+  });
+
+  it('sees that an object is back, although it finds the deletion in a later step', async () => {
+    const { put, remove, read } = await start();
+    put('/app/a', '1');
+    remove('/app/a');
+    for (let n = 0; n < 500; n++) put(`/other/${n}`, '1');
+    put('/app/a', '2');
+    expect((await read('/app/ --deleted')).changes).toMatchObject([{ existsAgain: true }]);
+  });
+
+  it('points from an empty history to an older backup, once etcd has compacted', async () => {
+    const { put, remove, compact, sources } = await start();
+    const said = async (words: string) =>
+      (await run(words, sources()[kind === 'etcd' ? 0 : 1]!)).stderr;
+    put('/registry/namespaces/shop', object('shop', {}, {}, 'Namespace'));
+    for (const name of ['a', 'b']) put(`${MAPS}shop/${name}`, object(name, {}));
+    expect(await said('cm --deleted')).toMatch(/^no deletions found\n(?![^]*backup)/m);
+    remove(`${MAPS}shop/a`);
+    compact(5);
+    const empty = await said('cm --deleted');
+    expect(empty).toMatch(
+      /^no deletions found since revision 5\n[^]*older backup has the rest: see/m,
+    );
+    expect(empty).not.toContain('to keep this history');
+    remove(`${MAPS}shop/b`);
+    expect(await said('cm --deleted')).not.toMatch(/older backup|NOW/);
+  });
+
   it('says whether the limit left out older changes', async () => {
     const { put, read } = await start();
     for (const n of '1234567') put('/app/a', n);

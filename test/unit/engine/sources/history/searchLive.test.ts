@@ -129,10 +129,22 @@ describe('a long past', () => {
   const existing = { keys: { key: utf8('/app/kept') }, onlyDeleted: false };
 
   it('is replayed only if the user agrees', async () => {
-    expect(await searchIn(6000)).toEqual(['notConfirmed', 500 + 5000]);
-    expect(await searchIn(6000, answer(false))).toEqual(['notConfirmed', 500 + 5000]);
-    expect(await searchIn(6000, answer(true))).toEqual([undefined, 500 + 5000 + 6000]);
+    expect(await searchIn(6000)).toEqual(['notConfirmed', 500 + 2500]);
+    expect(await searchIn(6000, answer(false))).toEqual(['notConfirmed', 500 + 2500]);
+    expect(await searchIn(6000, answer(true))).toEqual([undefined, 500 + 2500 + 5000 + 6000]);
     expect(await searchIn(6000, { confirmed: true })).toEqual([undefined, 500 + 5000 + 6000]);
+  });
+
+  it('is replayed once for a search without a limit, or for one key', async () => {
+    expect(await searchIn(6000, { limit: Infinity, ...answer(true) })).toEqual([undefined, 6000]);
+    const oneKey = { keys: { key: utf8('/app/gone') }, confirmed: true };
+    expect(await searchIn(6000, oneKey)).toEqual([undefined, 500 + 6000]);
+  });
+
+  it('is offered once, and searched in part after a no', async () => {
+    const ask = vi.fn(() => Promise.resolve(false));
+    expect(await searchIn(6000, { limit: Infinity, ask })).toEqual(['notConfirmed', 2666]);
+    expect(ask).toHaveBeenCalledOnce();
   });
 
   const LARGE = 12_000_001n;
