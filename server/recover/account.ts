@@ -1,16 +1,18 @@
 /** Tells the user how to keep the disks, what the file lacks, how to create it, and what to check. */
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
-import { utcClock, utcDay } from '#common/text/utcTime';
+import { wrapText } from '#common/text/wrapText';
+import { replayCostText, searchedText, type Unsearched } from '#protocol/reports/history';
 import { checks } from './account/doubts';
 import { lacks, obstacles } from './account/lacks';
 import { chooseStep, createSteps, mayLoseDisks, retainStep } from './account/steps';
-import { labelled, listObjects, numbered, section, volumeNamed } from './account/wording';
+import { labelled, listObjects, numbered, section } from './account/wording';
+import { unnumbered, utcTime, volumeNamed } from './account/wording';
 import type { AccountOptions, ListObjects } from './account/wording';
 import { CHANGE_TEXTS, describeChosenValue, type Change } from './manifests/changes';
 import type { PlanEntry, Reason } from './manifests/model';
 import type { Recovery } from './recover';
-import { builtInKindOf, type Verdict } from './verdict';
+import { builtInKindOf, missingConsent, type Verdict } from './verdict';
 
 /**
  * The summary of a recovery: its verdict, findings and steps, as lines without control characters. The
@@ -18,23 +20,54 @@ import { builtInKindOf, type Verdict } from './verdict';
  */
 export function accountLines(recovery: Recovery, options: AccountOptions): string[] {
   const firstSteps = [retainStep(recovery, options)].filter((step) => step !== undefined);
+  const unsearched = missingConsent(recovery);
+  if (unsearched) return [...consentLines(recovery, unsearched, options), ...numbered(firstSteps)];
+
+  // The numbers are those of the guide, which begins with the disks.
+  const layOut = mayLoseDisks(recovery) ? numbered : unnumbered;
   const lines = [
+    ...notDeletedLines(recovery),
     verdictLine(recovery, options),
     ...numbered(firstSteps),
     ...findingLines(recovery, options),
   ];
   if (recovery.verdict === 'diskTaken') return lines;
 
+  // The running cluster has the object already. A backup's cluster may have lost it since.
+  const isInCluster = isMereCopy(recovery) && recovery.backupTime === undefined;
+  if (isInCluster && !mayLoseDisks(recovery)) return lines;
+
   if (recovery.verdict !== 'blocked') {
-    return [...lines, ...numbered(createSteps(recovery, options))];
+    return [...lines, ...layOut(createSteps(recovery, options))];
   }
 
   const namesakes = recovery.search.gaps.find((gap) => gap.kind === 'namesakes')?.namesakes;
-  if (namesakes) return [...lines, ...numbered([chooseStep(namesakes, options)])];
+  if (namesakes) return [...lines, ...layOut([chooseStep(namesakes, options)])];
 
   const heading =
     recovery.plan.manifests.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
   return [...lines, ...section(heading, obstacles(recovery, options))];
+}
+
+/** Says that the named object exists in the source, so that nobody takes a replacement for what they lost. */
+export function notDeletedLines({ search: { notDeleted } }: Recovery): string[] {
+  if (notDeleted === undefined) return [];
+
+  const kind = builtInKindOf(notDeleted) ?? 'object';
+  const remedy = `${notDeleted.mayHaveEarlier ? 'an earlier revision or ' : ''}an older backup`;
+  const sentence = `The ${kind} is not deleted here: it was created at ${utcTime(notDeleted.createdAt)}, and an accident before that time needs ${remedy}.`;
+  return wrapText(sentence, '', '');
+}
+
+function consentLines(
+  { search }: Recovery,
+  unsearched: Unsearched,
+  options: AccountOptions,
+): string[] {
+  const searched = searchedText(unsearched, search.oldestRevision, search.latestRevision);
+  const heading = asSentence(`${searched}: a full search needs your consent`);
+  const { allowSearch = [options.searchFurther] } = options;
+  return section(heading, [`For that, ${replayCostText(unsearched.revisions)}.`, ...allowSearch]);
 }
 
 /** What the file has and lacks, and the warnings. Only this part grows with `verbose`. */
@@ -60,16 +93,27 @@ const VERDICT_TEXTS: Readonly<Record<Verdict, string>> = {
   diskTaken: 'Do not create the objects: a disk is in use. Printed',
 };
 
-function verdictLine({ plan, search, verdict }: Recovery, options: AccountOptions): string {
+const isMereCopy = ({ search, verdict }: Recovery): boolean =>
+  search.notDeleted !== undefined && verdict === 'complete';
+
+function verdictLine(recovery: Recovery, options: AccountOptions): string {
+  const { plan, search, verdict } = recovery;
   if (search.gaps.some(({ kind }) => kind === 'namesakes')) {
     return 'Printed nothing: objects with different content have had this name.';
   }
 
-  if (plan.entries.length === 0) return 'Incomplete: found no objects.';
+  if (plan.entries.length === 0) {
+    const unsearched = search.gaps.find((gap) => gap.kind === 'unsearched')?.unsearched;
+    const scope =
+      unsearched && searchedText(unsearched, search.oldestRevision, search.latestRevision);
+    return scope ? `Incomplete: ${scope}, and found no objects.` : 'Incomplete: found no objects.';
+  }
 
   const count = `${thousands(plan.manifests.length)} of ${counted(plan.entries.length, 'object')}`;
   const state = search.revision === undefined ? '' : `, as of revision ${search.revision}`;
-  const result = `${VERDICT_TEXTS[verdict]} ${count}${state}.`;
+  const result = isMereCopy(recovery)
+    ? 'Printed it as it is here.'
+    : `${VERDICT_TEXTS[verdict]} ${count}${state}.`;
   return options.verbose || !options.nameAll ? result : `${result} ${options.nameAll}`;
 }
 
@@ -105,10 +149,7 @@ function namespaceAge({ search }: Recovery): string {
   // The summary then has the deleted namespace, or the revision that includes it.
   if (ownNamespace === undefined || showsDeletion) return '';
 
-  const { createdAt } = ownNamespace;
-  const time =
-    createdAt === undefined ? 'an unknown time' : `${utcDay(createdAt)} ${utcClock(createdAt)} UTC`;
-  return `The namespace was created at ${time}. An accident before that needs an older snapshot.`;
+  return `The namespace was created at ${utcTime(ownNamespace.createdAt)}. An accident before that needs an older snapshot.`;
 }
 
 /** Whether this is a Secret whose token does not come back. Only generated tokens count as made again. */

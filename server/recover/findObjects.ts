@@ -20,9 +20,10 @@ import {
   findNamespace,
   findOtherRoots,
   findTerminatingNamespaces,
+  lacksNamespace,
   readNamespace,
 } from './states/namespaceState';
-import { findNamesakes, findSuperseded } from './states/namesakes';
+import { findNamesakes, findNotDeleted, findSuperseded } from './states/namesakes';
 import { findOtherDeletions } from './states/otherDeletions';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
@@ -126,14 +127,22 @@ export async function findObjects(
     add(state);
   }
 
+  const isEmptyResource = target !== undefined && found.size === 0 && scope.namespace !== '';
+  if (isEmptyResource && (await lacksNamespace(finder, scope.namespace))) {
+    deletedNamespaces.push(scope.namespace);
+  }
+
   const earlier = await findEarlierDeletions(finder, searches, foundStates, own);
   const [first] = found.values();
   const otherDeletions =
     reason === 'object' && first?.namespace
       ? await findOtherDeletions(finder, first, found, earlier.deletedEarlier)
       : undefined;
-  const chosen = reason === 'object' && query.revision ? states[0] : undefined;
-  const superseded = chosen && (await findSuperseded(finder, chosen));
+  const single = reason === 'object' ? states[0] : undefined;
+  const isChosen = Boolean(query.revision);
+  const superseded = single && isChosen ? await findSuperseded(finder, single) : undefined;
+  const notDeleted =
+    single && !superseded ? await findNotDeleted(finder, single, isChosen) : undefined;
   const { gaps, window } = finder;
   const { noHistory } = timeline;
   if (noHistory && found.size === 0) throw noHistory;
@@ -144,6 +153,8 @@ export async function findObjects(
   const objects = [...found.values()];
   return {
     objects,
+    named: target?.groupResource,
+    notDeleted,
     revision,
     replacedAt: own?.replacedAt,
     ownNamespace: own && { createdAt: finder.creationTime(own.kv) },
@@ -158,6 +169,7 @@ export async function findObjects(
     writtenAt: await findWriteTime(source, options.signal, query.revision || undefined),
     gaps,
     oldestRevision: window.oldest,
+    latestRevision: window.latest,
     cost: timeline.cost,
   };
 }

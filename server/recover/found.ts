@@ -94,6 +94,14 @@ export interface Namesake {
   readonly isSecret: boolean;
 }
 
+/** The named object, which exists at the source's latest revision. */
+export interface NotDeleted extends ObjectName {
+  /** In ms since 1970. */
+  readonly createdAt: number | undefined;
+  /** The source's history may still have an earlier object of this name. */
+  readonly mayHaveEarlier: boolean;
+}
+
 /** Why the objects may not be all that was asked for. */
 export type Gap =
   /** The state before the deletion began is compacted. The oldest state is used instead. */
@@ -111,6 +119,10 @@ export type Gap =
 
 export interface FoundObjects {
   readonly objects: readonly FoundObject[];
+  /** The resource that the user named. Missing for a whole namespace. */
+  readonly named?: Pick<ObjectName, 'group' | 'resource'> | undefined;
+  /** Set unless an earlier state with other content was asked for. */
+  readonly notDeleted?: NotDeleted | undefined;
   /** The revision of a namespace's one state. */
   readonly revision?: number | undefined;
   /** Set if the objects are those of an earlier namespace: when an empty one replaced it. */
@@ -144,5 +156,6 @@ export interface FoundObjects {
   readonly gaps: readonly Gap[];
   /** Where the history begins. */
   readonly oldestRevision: number;
+  readonly latestRevision: number;
   readonly cost: HistoryCost;
 }

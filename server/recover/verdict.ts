@@ -1,5 +1,6 @@
 /** Decides whether a recovery is complete, and whether the user should create it. */
 import { BUILT_IN } from '#engine/kube/resources/resources';
+import type { Unsearched } from '#protocol/reports/history';
 import type { EarlierDeletion, FoundObjects, ObjectName } from './found';
 import type { RecoveryPlan } from './manifests/model';
 import { WORKLOADS } from './planRecovery';
@@ -37,6 +38,17 @@ export function lacksConsent({
   return [unsearchedEarlier, others].some((each) => each?.reason === 'notConfirmed');
 }
 
+/** The search that the user must allow before we can print anything. */
+export function missingConsent(recovery: {
+  readonly plan: RecoveryPlan;
+  readonly search: Pick<FoundObjects, 'gaps'>;
+}): Unsearched | undefined {
+  const { gaps } = recovery.search;
+  const unsearched = gaps.find((gap) => gap.kind === 'unsearched')?.unsearched;
+  const isEmpty = recovery.plan.entries.length === 0;
+  return isEmpty && unsearched?.reason === 'notConfirmed' ? unsearched : undefined;
+}
+
 /** Whether the namespace of one named object has also lost a claim, or something that its Pods use. */
 export const lacksNeeded = ({ otherDeletions }: Pick<FoundObjects, 'otherDeletions'>): boolean =>
   otherDeletions?.objects.some(({ isNeeded }) => isNeeded) ?? false;
@@ -62,6 +74,9 @@ export function isBackupFromBefore(recovery: {
 }
 
 /** The object's kind, such as `Deployment`. Undefined for a custom resource. */
-export function builtInKindOf({ group, resource }: ObjectName): string | undefined {
+export function builtInKindOf({
+  group,
+  resource,
+}: Pick<ObjectName, 'group' | 'resource'>): string | undefined {
   return BUILT_IN.find((each) => each.group === group && each.resource === resource)?.kind;
 }

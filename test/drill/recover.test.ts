@@ -143,7 +143,7 @@ async function summarize(args: string, exitCode = 0): Promise<Summary> {
   expect(code, stderr).toBe(exitCode);
   const steps = printedCommands(stderr);
   // Step 1 follows the verdict, and ends at the next heading.
-  const keepDisks = printedCommands(/^(note: .*\n)*.*\n1\. .*(\n .*)*/.exec(stderr)?.[0] ?? '');
+  const keepDisks = printedCommands(/^(\S.*\n)+1\. .*(\n .*)*/.exec(stderr)?.[0] ?? '');
   expect(keepDisks[0], stderr).toContain('Retain');
   return { text: stderr, steps, keepDisks };
 }
@@ -374,6 +374,21 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     expect(await follow('etcd-list usage')).toContain('snapshot intact');
     expect(await follow('etcd-list serve')).toMatch(/^cart +1\/1/m);
     expect(await follow('etcd-list history')).toMatch(/changed +shop\/settings .* data\.mode/);
+  });
+
+  it('finds a changed value and a missing object between a backup and the cluster', async () => {
+    await kubectl('set image deploy/cart -n shop *=cart:changed');
+    await kubectl('rollout status deploy/cart -n shop');
+    await follow('> old.yaml');
+    const { stdout: changes } = await shell(guideCommand('diff old.yaml'));
+    expect(changes).toMatch(/^> .*image: cart:changed$/m);
+    expect(changes.split('\n').length, changes).toBeLessThan(20);
+
+    await kubectl('delete deploy cart -n shop');
+    await follow('> now.txt');
+    expect((await shell(guideCommand('grep -vxFf'))).stdout).toBe('shop/cart\n');
+    const { steps } = await summarize('deployment cart -n shop --snapshot nightly.db');
+    expect(await runSteps(steps)).toEqual([]);
   });
 
   it('waits for a Deployment that is still terminating, by the summary', async () => {

@@ -4,10 +4,11 @@ import { RequestError } from '#engine/lists/errors';
 import { TargetError } from '#engine/lists/targets/errors';
 import type { Source } from '#engine/sources/source';
 import { liveHistoryNotes } from '#protocol/reports/history';
-import { accountLines } from '#recover/account';
+import { accountLines, notDeletedLines } from '#recover/account';
 import { keepDisks, mayLoseDisks } from '#recover/account/steps';
-import { numbered } from '#recover/account/wording';
-import { recover } from '#recover/recover';
+import { numbered, recoverWords } from '#recover/account/wording';
+import { recover, type Recovery } from '#recover/recover';
+import { missingConsent } from '#recover/verdict';
 import type { RecoverPlan } from '../args/recover';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, failure, StoppedError, usageError } from '../exit';
@@ -59,6 +60,13 @@ export async function runRecover(plan: RecoverPlan, context: Context): Promise<E
   }
 }
 
+/** Whether the whole history was searched, and has no deletion of what the user named. */
+function isInVain({ plan, search }: Recovery): boolean {
+  if (search.notDeleted) return !search.notDeleted.mayHaveEarlier;
+
+  return plan.entries.length === 0 && search.gaps.every(({ kind }) => kind === 'notFound');
+}
+
 async function printRecovery(
   source: Source,
   plan: RecoverPlan,
@@ -77,13 +85,23 @@ async function printRecovery(
   const recovery = await recover(source, query, { ...options, showSecrets }).finally(() =>
     notes.clearStatus(),
   );
-  await rows.write(recovery.yaml);
+
+  // Users redirect the manifests, and read them later without the summary.
+  const comments = recovery.yaml === '' ? [] : notDeletedLines(recovery);
+  await rows.write(comments.map((line) => `# ${line}\n`).join('') + recovery.yaml);
   const command = (words: readonly string[]): string => sameSourceCommand(words, context);
-  const wording = { ...ADVICE, query, hasSecrets: showSecrets, verbose, command };
+  const withConsent = command([...recoverWords(query, query.revision, showSecrets), '--yes']);
+  const allowSearch = ['To allow it, run:', { command: withConsent }];
+  const wording = { ...ADVICE, allowSearch, query, hasSecrets: showSecrets, verbose, command };
   for (const line of accountLines(recovery, wording)) notes.line(line);
-  if (recovery.plan.entries.length === 0) await noteEmptyRoot(source, context);
+  if (missingConsent(recovery)) return ExitCode.failed;
+
+  const { entries } = recovery.plan;
+  if (entries.length === 0) await noteEmptyRoot(source, context);
   if (source.snapshot === undefined) {
-    for (const text of liveHistoryNotes(recovery.search.cost)) note(context, text);
+    for (const text of liveHistoryNotes(recovery.search.cost, isInVain(recovery))) {
+      note(context, text);
+    }
   }
 
   // The urgent step has scrolled away by now.

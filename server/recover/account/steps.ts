@@ -1,14 +1,13 @@
 /** The steps of a recovery. We cannot see the cluster, so no command may harm it in any state. */
 import { keepSlashes, programWord } from '#common/shell/shellWord';
 import { userShell } from '#common/shell/userShell';
-import { utcClock, utcDay } from '#common/text/utcTime';
 import { dns1123LabelErrors } from '#engine/kube/selectors/index';
 import type { Namesake, ObjectName } from '../found';
 import { JOBS, WORKLOADS } from '../planRecovery';
 import type { Recovery } from '../recover';
 import { builtInKindOf, isMissed, lacksConsent, lacksNeeded } from '../verdict';
 import { adviseRevision } from './lacks';
-import { labelled, listObjects, MAX_NAMED, recoverIntoNewFile, STEP } from './wording';
+import { labelled, listObjects, MAX_NAMED, recoverIntoNewFile, STEP, utcTime } from './wording';
 import type { AccountOptions, Item, Step } from './wording';
 
 const KUBECTL = 'kubectl --context CONTEXT';
@@ -99,13 +98,12 @@ function retainNamespace(name: string): Item {
   };
 }
 
-export function mayLoseDisks({ plan, search, verdict }: Recovery): boolean {
-  if (verdict !== 'complete' || search.deletedNamespaces.length > 0) return true;
+/** False only for a named built-in kind that owns no claims, in a namespace that still exists and has lost none. */
+export function mayLoseDisks({ search }: Recovery): boolean {
+  if (search.deletedNamespaces.length > 0 || lacksNeeded(search)) return true;
 
-  return plan.entries.some((each) => {
-    const kind = builtInKindOf(each);
-    return kind === undefined || KINDS_WITH_DISKS.includes(kind);
-  });
+  const kind = search.named && builtInKindOf(search.named);
+  return kind === undefined || KINDS_WITH_DISKS.includes(kind);
 }
 
 function namespacesOf(recovery: Recovery, { query }: AccountOptions): string[] {
@@ -136,8 +134,7 @@ function namedVolumes(recovery: Recovery): string[] {
 export function chooseStep(namesakes: readonly Namesake[], options: AccountOptions): Step {
   const items = namesakes.flatMap(({ revision, createdAt, isDeleted, isSecret }): Item[] => {
     const which = isDeleted ? `Deleted after revision ${revision}` : 'The one that exists';
-    const age =
-      createdAt === undefined ? '' : `, created ${utcDay(createdAt)} ${utcClock(createdAt)} UTC`;
+    const age = createdAt === undefined ? '' : `, created ${utcTime(createdAt)}`;
 
     // Without the flag, the file of a Secret would be empty.
     const hasSecrets = options.hasSecrets || isSecret;
@@ -153,7 +150,7 @@ export function chooseStep(namesakes: readonly Namesake[], options: AccountOptio
 
 /** The steps after the first, for a file that may be created. */
 export function createSteps(recovery: Recovery, options: AccountOptions): Step[] {
-  const { deletedEarlier, superseded } = recovery.search;
+  const { deletedEarlier, superseded, notDeleted } = recovery.search;
   const { workloads, volumes, needs } = recovery.plan;
   const revision = deletedEarlier.some(isMissed) ? adviseRevision(deletedEarlier) : undefined;
   const hasAccount = recovery.plan.entries.some((each) => !each.why && isDefaultAccount(each));
@@ -173,7 +170,9 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
     );
   }
 
-  let heading = 'Create the objects';
+  let heading = notDeleted
+    ? 'Create the objects only if the cluster lacks them'
+    : 'Create the objects';
   if (lacksConsent(recovery.search)) {
     heading = 'First search for other deletions, as described above. Then create this file';
   }
@@ -267,6 +266,8 @@ function checkStep({ plan, search }: Recovery, namespaces: readonly string[]): S
     );
   }
 
+  // That a replacement exists proves nothing, and it does not differ from the file.
+  if (search.notDeleted) goals.push('the file has the content that you lost');
   if (search.superseded) {
     goals.push('diff shows no value that you still need');
     items.push(kubectl('diff', '-f', 'FILE'));

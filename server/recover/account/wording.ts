@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { qualifiedName } from '#common/cluster/groupResource';
 import { cellText } from '#common/text/escape';
 import { thousands } from '#common/text/numbers';
+import { utcClock, utcDay } from '#common/text/utcTime';
 import { wrapText } from '#common/text/wrapText';
 import type { ObjectName, RecoveryQuery } from '../found';
 import { builtInKindOf } from '../verdict';
@@ -18,6 +19,8 @@ export interface AccountOptions {
   readonly showSecrets: string;
   readonly addKey: string;
   readonly searchFurther: string;
+  /** How to allow the search, if nothing can be printed without it. */
+  readonly allowSearch?: readonly Item[];
   /** Quotes the words into a command of etcd-list that reads the same source. */
   readonly command: (words: readonly string[]) => string;
 }
@@ -50,21 +53,36 @@ export function section(heading: string, items: readonly Item[]): string[] {
 export const numbered = (steps: readonly Step[]): string[] =>
   steps.flatMap(({ number, heading, items }) => section(`${number}. ${heading}:`, items));
 
+export const unnumbered = (steps: readonly Step[]): string[] =>
+  steps.flatMap(({ heading, items }) => section(`${heading}:`, items));
+
+export const utcTime = (at: number | undefined): string =>
+  at === undefined ? 'an unknown time' : `${utcDay(at)} ${utcClock(at)} UTC`;
+
+/** The arguments of `etcd-list` for a recovery, without its source. */
+export function recoverWords(
+  { resource = '', name = '', namespace }: RecoveryQuery,
+  revision: number | bigint | undefined,
+  hasSecrets: boolean,
+): string[] {
+  const words = ['recover', resource, name].filter(Boolean);
+  if (namespace !== '') words.push('-n', namespace);
+  if (revision !== undefined) words.push(`--revision=${revision}`);
+  if (hasSecrets) words.push('--show-secrets');
+  return words;
+}
+
 /**
  * The command that prints another recovery from the same source. The shell empties the file even if
  * the command fails, so each command gets its own file name. A hash keeps them apart, since an
  * object's name may have a colon, which Windows refuses.
  */
 export function recoverIntoNewFile(
-  { resource = '', name = '', namespace }: RecoveryQuery,
+  query: RecoveryQuery,
   revision: number | undefined,
   { command, hasSecrets }: AccountOptions,
 ): { command: string } {
-  const words = ['recover', resource, name].filter(Boolean);
-  if (namespace !== '') words.push('-n', namespace);
-  if (revision !== undefined) words.push(`--revision=${revision}`);
-  if (hasSecrets) words.push('--show-secrets');
-  const line = command(words);
+  const line = command(recoverWords(query, revision, hasSecrets));
   const hash = createHash('sha256').update(line).digest('hex').slice(0, 6);
   return { command: `${line} > recovered-${revision ?? 'latest'}-${hash}.yaml` };
 }

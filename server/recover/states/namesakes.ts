@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unlessEmpty } from '#engine/kube/convert/edit';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import type { Namesake, ObjectName } from '../found';
+import type { Namesake, NotDeleted, ObjectName } from '../found';
 import { objectAt, without } from '../manifests/fields';
 import { makeSafe } from '../manifests/makeSafe';
 import { whyLeftOut } from '../manifests/whyLeftOut';
@@ -38,6 +38,25 @@ export async function findSuperseded(
   return current && hasOtherContent(finder, state, current) ? name : undefined;
 }
 
+/** Describes the named object if it is not deleted in the source. It may then have replaced the lost one. */
+export async function findNotDeleted(
+  finder: StateFinder,
+  { kv }: State,
+  isChosen: boolean,
+): Promise<NotDeleted | undefined> {
+  const { oldest, latest } = finder.window;
+  const key = rawKey(kv);
+  const current = await finder.existing(key, latest);
+  if (current?.kv.createRevision !== kv.createRevision) return undefined;
+
+  // With a chosen revision we look for no earlier object, and a new claim counts even with equal content.
+  const name = finder.nameOf(key);
+  const isSearchCut = finder.gaps.some(({ kind }) => kind === 'unsearched');
+  const isOpen = isChosen || isSearchCut || holdsData(name);
+  const mayHaveEarlier = isOpen && kv.createRevision > oldest;
+  return { ...name, createdAt: finder.creationTime(kv), mayHaveEarlier };
+}
+
 /** The object without what the cluster chose for it, such as its uid and status. */
 function readContent(finder: StateFinder, { kv }: State): unknown {
   const { value, kind, isCustom } = finder.read(kv);
@@ -57,16 +76,14 @@ export async function findNamesakes(finder: StateFinder, state: State): Promise<
   const created = Number(state.kv.createRevision);
   if (created <= finder.window.oldest) return [];
 
-  // The search for a namespace's other deletions reads the root too, so one replay serves both.
   const key = rawKey(state.kv);
   const name = finder.nameOf(key);
-  const path = name.namespace === '' ? key.slice(0, key.lastIndexOf('/') + 1) : finder.root;
-  const { writes, unsearched } = await finder.timeline.deletions(path, created);
+  const { writes, unsearched } = await finder.timeline.deletions(key, created);
   const exists = state.revision === finder.window.latest;
   if (exists && unsearched) finder.noteUnsearched({ ...unsearched, reason: 'earlierObjects' });
 
   const others: State[] = [];
-  for (const deletion of writes.filter((write) => write.key === key)) {
+  for (const deletion of writes) {
     const earlier = await finder.deletedState(deletion);
     if (earlier === undefined) continue;
 

@@ -45,7 +45,7 @@ export async function findNamespace(
   const { writes } = await finder.timeline.deletions(finder.root, state.revision);
   if (writes.some((write) => write.revision > created && isContent(write.key))) return state;
 
-  const earlier = await finder.findDeleted(key, created, finder.root);
+  const earlier = await finder.findDeleted(key, created);
   return earlier ? { ...earlier, replacedAt: created } : state;
 }
 
@@ -61,6 +61,13 @@ export async function findDeletedNamespace(
 
   const kv = await finder.timeline.get(key, revision);
   return { isDeleted: kv !== undefined, state: kv && (await finder.beforeDeletion(kv, revision)) };
+}
+
+/** For a recovery that chose no object: whether the Namespace is gone, or is newer than an object that it had. */
+export async function lacksNamespace(finder: StateFinder, name: string): Promise<boolean> {
+  const existing = await finder.existing(keyOf(finder, 'namespaces', name), finder.window.latest);
+  const namesakes = finder.gaps.flatMap((gap) => (gap.kind === 'namesakes' ? gap.namesakes : []));
+  return !existing || namesakes.some(({ revision }) => existing.kv.createRevision > revision);
 }
 
 /** The Namespaces that are being deleted now, since one accident often hits several. Searches no history. */

@@ -11,6 +11,7 @@ import type { HistoryCost } from '#protocol/reports/history';
 import { NoHistoryError } from '#engine/sources/history/errors';
 import { keyBytes, type RawKey } from '#engine/sources/history/keyPlaces';
 import { PastReader, type RevisionWindow } from '#engine/sources/history/pastReader';
+import { isShortHistory } from '#engine/sources/history/replaySteps';
 import type { FoundWrites, HistoryOptions, Search, Write } from '#engine/sources/history/search';
 import { countingReader, searchLive } from '#engine/sources/history/searchLive';
 import { searchSnapshot } from '#engine/sources/history/searchSnapshot';
@@ -35,7 +36,8 @@ export class Timeline {
   private readonly searched = new Map<string, Deletions>();
   private readonly preloaded = new Map<string, KeyValue | undefined>();
   private answer: Promise<boolean> | undefined;
-  private oldest: number | undefined;
+  private known: RevisionWindow | undefined;
+  private readonly root: RawKey;
   /** A snapshot's writes for each key, newest first. */
   private writes: Map<RawKey, Write[]> | undefined;
 
@@ -59,6 +61,7 @@ export class Timeline {
       limit: Infinity,
       cost: this.cost,
     };
+    this.root = rawKey({ key });
     this.signal = options.signal;
     this.isLive = etcd.reader.visitRevisions === undefined;
     this.reader = this.isLive ? countingReader(etcd.reader, this.search) : etcd.reader;
@@ -66,7 +69,7 @@ export class Timeline {
 
   async window(): Promise<RevisionWindow> {
     const window = await new PastReader(this.reader, this.signal).window(this.search.keys.key);
-    this.oldest = window.oldest;
+    this.known = window;
     return window;
   }
 
@@ -126,40 +129,39 @@ export class Timeline {
 
   /** The deletions of a key, or below one that ends in a slash, up to a revision. Newest first. */
   async deletions(path: RawKey, upTo: number): Promise<Deletions> {
-    // Each watch replays to the latest revision, so one search of a prefix serves every `upTo`.
-    const end = path.endsWith('/') ? Infinity : upTo;
-    const id = `${end} ${path}`;
-    const found = this.searched.get(id) ?? (await this.searchDeletions(path, end));
-    this.searched.set(id, found);
-    return { ...found, writes: found.writes.filter(({ revision }) => revision <= upTo) };
+    const searchedPath = this.pathToSearch(path);
+    const found = this.searched.get(searchedPath) ?? (await this.searchDeletions(searchedPath));
+    this.searched.set(searchedPath, found);
+    const writes = found.writes.filter(({ key, revision }) => revision <= upTo && isAt(path, key));
+    return { ...found, writes };
+  }
+
+  /** Each search replays the history again, so one of the root serves all paths, unless it costs too much. */
+  private pathToSearch(path: RawKey): RawKey {
+    const { root, known } = this;
+    const ofRoot = this.searched.get(root);
+    const isRootSearched = ofRoot !== undefined && ofRoot.unsearched === undefined;
+    const isCheap = known !== undefined && isShortHistory(known.latest - known.oldest);
+    return isRootSearched || isCheap ? root : path;
   }
 
   /** Does the search for `deletions`: in a snapshot's writes, or by replaying the history of a live etcd. */
-  private async searchDeletions(path: RawKey, upTo: number): Promise<Deletions> {
-    const isPrefix = path.endsWith('/');
-    const isAtPath = (key: RawKey): boolean => (isPrefix ? key.startsWith(path) : key === path);
+  private async searchDeletions(path: RawKey): Promise<Deletions> {
     const selects = (write: Write): boolean =>
-      write.isDeletion &&
-      write.revision <= upTo &&
-      isAtPath(write.key) &&
-      this.search.selects(write);
+      write.isDeletion && isAt(path, write.key) && this.search.selects(write);
     if (!this.isLive) {
       const writes = [...(await this.storedWrites()).values()].flat().filter(selects);
       return { writes: writes.sort((a, b) => b.revision - a.revision) };
     }
 
     const key = keyBytes(path);
-    const keys = isPrefix ? { key, rangeEnd: prefixEnd(key) } : { key };
-
-    // The search for one key ends at its last deletion.
-    const limit = isPrefix ? Infinity : 0;
     try {
       return await searchLive(this.etcd.reader, {
         ...this.search,
-        keys,
-        limit,
+        keys: path.endsWith('/') ? { key, rangeEnd: prefixEnd(key) } : { key },
+        isWholeRoot: path === this.root,
         selects,
-        oldest: this.oldest,
+        oldest: this.known?.oldest,
       });
     } catch (error) {
       if (!(error instanceof NoHistoryError)) throw error;
@@ -182,5 +184,8 @@ export class Timeline {
     return byKey;
   }
 }
+
+const isAt = (path: RawKey, key: RawKey): boolean =>
+  path.endsWith('/') ? key.startsWith(path) : key === path;
 
 export const rawKey = ({ key }: Pick<KeyValue, 'key'>): RawKey => latin1(key);

@@ -23,13 +23,17 @@ type Search = Partial<Recovery['search']>;
 function recoveryOf(objects: FoundObject[], more: Search = {}): Recovery {
   const plan = planRecovery({ objects }, { showSecrets: false });
   const cost = { requests: 0, bytes: 0, replayedRevisions: 0 };
+  const [first] = objects;
+  const isOneResource = objects.every(({ resource }) => resource === first?.resource);
   const search = {
+    named: isOneResource ? first : undefined,
     deletedEarlier: [],
     rivalVolumes: [],
     otherRoots: [],
     deletedNamespaces: [],
     gaps: [],
     oldestRevision: 5,
+    latestRevision: 6005,
     cost,
     ...more,
   };
@@ -160,11 +164,11 @@ describe('the summary', () => {
     expect(ofBackup(maps(1))).toContain('  It is from noon.');
   });
 
-  it("has three steps for an object without disks, with the guide's numbers", () => {
-    expect(lines(maps(1)).filter((line) => /^\d/.test(line))).toEqual([
-      '3. Wait until nothing has a DELETED time:',
-      '5. Create the objects:',
-      '6. Check that every object exists:',
+  it('has three steps without numbers for an object without disks', () => {
+    expect(lines(maps(1)).filter((line) => /^\S.*:$/.test(line))).toEqual([
+      'Wait until nothing has a DELETED time:',
+      'Create the objects:',
+      'Check that every object exists:',
     ]);
   });
 
@@ -442,6 +446,13 @@ it('names the revisions that were not searched only once', () => {
   );
 });
 
+it('says first that a search was partial, also if consent would not help', () => {
+  const gaps: Gap[] = [{ kind: 'unsearched', unsearched: { ...unsearched, reason: 'tooMany' } }];
+  expect(lines([], { gaps })[0]).toBe(
+    'Incomplete: searched only the last 5,996 of 6,000 revisions, and found no objects.',
+  );
+});
+
 it('says why there is nothing to create', () => {
   expect(text([])).toMatch(
     /^Incomplete: found no objects\.\n[^]*nothing to create:\n {2}Nothing was found/,
@@ -502,7 +513,7 @@ describe('the commands', () => {
     ['a CronJob', [named('CronJob', 'batch')], {}],
     ['a custom resource', [found('Store', 'one', {}, store)], {}],
     ['an object of a deleted namespace', maps(1), { deletedNamespaces: ['shop'] }],
-    ['a blocked recovery', [found('Secret', 's')], {}],
+    ['a blocked recovery of a namespace', [found('Secret', 's')], { named: undefined }],
     ['a namespace that is not found', [], { gaps: [{ ...named('Namespace'), kind: 'notFound' }] }],
   ])("begin with Retain for the namespace's volumes for %s", (_, objects, search) => {
     expect(lines(objects, search)[2]).toBe(retainIn('shop'));

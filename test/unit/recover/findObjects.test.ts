@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { systemClock as clock } from '#common/time/clock';
+import { MAX_UNASKED_REPLAY } from '#protocol/reports/history';
 import { findObjects } from '#recover/findObjects';
+import type { FoundObjects } from '#recover/found';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
@@ -32,6 +34,8 @@ async function startEtcd() {
 
 describe('on a live etcd', () => testRecoveryStates(startEtcd));
 
+const earlierNames = ({ deletedEarlier }: FoundObjects) => deletedEarlier.map(({ name }) => name);
+
 async function startBusyCluster() {
   const etcd = await startEtcd();
   const cluster = stagedCluster(etcd);
@@ -43,13 +47,13 @@ async function startBusyCluster() {
   return cluster;
 }
 
-it('replays only what needs no consent for an existing object or a recent deletion', async () => {
+it('finds a recent deletion within one limit for all its unasked searches', async () => {
   const { find, remove } = await startBusyCluster();
   const query = { resource: 'cm', name: 'kept' };
-  // The search for the namespace's other deletions takes two steps.
-  expect((await find(query)).cost.replayedRevisions).toBe(5500);
   await remove('configmaps/shop/kept');
-  expect(await find(query)).toMatchObject({ gaps: [], cost: { replayedRevisions: 6000 } });
+  const { objects, gaps, cost } = await find(query);
+  expect([objects.length, gaps]).toEqual([1, []]);
+  expect(cost.replayedRevisions).toBeLessThanOrEqual(MAX_UNASKED_REPLAY);
 });
 
 it('reports a search that the user did not allow', async () => {
@@ -60,6 +64,52 @@ it('reports a search that the user did not allow', async () => {
   expect((await find({ resource: 'cm' })).gaps).toMatchObject([{ unsearched }]);
   expect(await find()).toMatchObject({ gaps: [], unsearchedEarlier: unsearched });
   expect(states(await find(query, { confirmed: true }))).toEqual(['gone good']);
+});
+
+describe('with consent', () => {
+  /** Deletes a Secret, and then writes below the root, as in a real cluster, or outside it. */
+  async function startAfter(writes: number, busy = '/registry/leases/a') {
+    const etcd = await startEtcd();
+    const cluster = stagedCluster(etcd);
+    for (const path of ['namespaces/shop', 'secrets/shop/db']) await cluster.put(path);
+    await cluster.remove('secrets/shop/db');
+    for (let n = 0; n < writes / 100; n++) {
+      etcd.store.putAll(utf8(`${busy}/${n}`), Array<Uint8Array>(100).fill(utf8('1')));
+    }
+    return cluster;
+  }
+  const [query, confirmed] = [{ resource: 'secret', name: 'db' }, { confirmed: true }];
+
+  it('finds a replaced object in one pass over a long history', async () => {
+    const { find, put } = await startAfter(12_000);
+    const deleted = await find(query, confirmed);
+    expect(states(deleted)).toEqual(['db good']);
+    // The search for other deletions stops before the rereads that would pass the limit.
+    expect(deleted.cost.replayedRevisions).toBe(12_003 + 15_000);
+    expect(deleted.otherDeletions?.unsearched?.reason).toBe('tooMany');
+
+    await put('secrets/shop/db', 'new');
+    expect(await find(query, confirmed)).toMatchObject({
+      gaps: [{ kind: 'namesakes' }],
+      cost: { replayedRevisions: 12_004 },
+    });
+  });
+
+  it('searches all of a root that has few of the writes', async () => {
+    const { find } = await startAfter(12_000, '/other');
+    expect(earlierNames(await find({}, confirmed))).toEqual(['db']);
+  });
+
+  it('replays a short history once for all searches', async () => {
+    const { find } = await startAfter(100);
+    expect((await find(query, confirmed)).cost.replayedRevisions).toBe(103);
+  });
+
+  it('asks before it replays a part, and then replays once', async () => {
+    const { find } = await startAfter(6000, '/other');
+    const { cost } = await find({}, { ask: () => Promise.resolve(true) });
+    expect(cost.replayedRevisions).toBe(6003);
+  });
 });
 
 it('asks once for several long searches, and reports progress', async () => {

@@ -57,11 +57,27 @@ it('returns the object of a deletion, even if another one has its name by now', 
   expect(text).not.toContain('earlier deletions');
 });
 
+it('lists a missing object before one that was deleted later and exists again', async () => {
+  const { client, put, remove } = await start();
+  for (const name of ['lost', 'back']) {
+    put('ConfigMap', name);
+    await remove(keyOf('ConfigMap', name));
+  }
+  put('ConfigMap', 'back');
+  const params = { subject: { resource: 'configmaps' }, limit: 2, confirmed: false };
+  expect((await client.request('etcdList/history', params)).changes).toMatchObject([
+    { name: 'lost' },
+    { name: 'back', existsAgain: true },
+  ]);
+});
+
 it('returns the latest state of an object for revision 0', async () => {
   const { put, recover } = await start();
   for (const state of ['old', 'new']) put('ConfigMap', 'a', { data: { state } });
   const { text } = await recover({ key: toHex(utf8(keyOf('ConfigMap', 'a'))), revision: 0 });
   expect(manifestsIn(text)).toMatchObject([{ data: { state: 'new' } }]);
+  expect(text).toMatch(/^# The ConfigMap is not deleted here/);
+  expect(text.match(/not deleted here/g)).toHaveLength(1);
 });
 
 it('points to the deleted objects for revision 0 if the name had other content', async () => {
@@ -140,12 +156,13 @@ it('replays many revisions only if the user agreed', async () => {
   write(6000);
   const unasked = await recover({ namespace: 'shop' });
   expect(unasked.toReplay).toBeGreaterThan(6000);
+  expect(unasked.text).toMatch(/^# Searched only the last [^]*choose "Search"\.\n# 1\. Keep/);
   expect(unasked.text).not.toContain('--yes');
   const agreed = await recover({ namespace: 'shop' }, { confirmed: true });
   expect(agreed.toReplay).toBe(0);
   expect(manifestsIn(agreed.text)).toMatchObject([{ kind: 'Namespace' }]);
   write(50_000);
-  expect((await recover({ namespace: 'shop' })).toReplay).toBe(0);
+  expect((await recover({ namespace: 'shop' }, { confirmed: true })).toReplay).toBe(0);
 });
 
 it("asks to search for the other deletions of a row's namespace", async () => {
