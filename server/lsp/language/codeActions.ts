@@ -10,7 +10,9 @@ import { projectProblems } from '#selectors/checks/project/projectFile';
 import { localPath } from '#common/files/localPath';
 import type { Edit, Span } from '#common/sourceText/span';
 import { chosenLevel, type Diagnostic, type CodeAction } from '#selectors/language/diagnostics';
-import { ignoreAction, withoutIgnored } from '#selectors/language/ignoreComments';
+import { isTemplate } from '#selectors/helm/find';
+import { ignoreActions } from '#selectors/language/ignoreAction';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
 import type { Builds } from '#selectors/language/kustomize/builds';
 import { similarLabelFixes } from '#selectors/language/stored/similarLabels';
 import { narrowestAt } from '#selectors/language/manifest/fields/selectorInfo';
@@ -85,13 +87,26 @@ export async function codeActions(
   const all = [
     ...diagnostics.flatMap((found) => fixActions(request, found, found.fixes)),
     ...similar.map((fix) => editAction(document, fix, CodeActionKind.QuickFix)),
-    ...ignorable.flatMap((found) =>
-      fixActions(request, found, [ignoreAction(document.getText(), found)]),
-    ),
+    ...ignoreFixes(request, ignorable, path),
     ...(rewritten ?? []).map((fix) => editAction(document, fix, CodeActionKind.RefactorRewrite)),
     ...copyActions(narrowestAt(selectors, start)),
   ];
   return all.filter(({ kind = '' }) => wants(context, kind));
+}
+
+function ignoreFixes(
+  request: CodeActionRequest,
+  diagnostics: readonly Diagnostic[],
+  path: string,
+): LspCodeAction[] {
+  if (diagnostics.length === 0) return [];
+
+  const { uri, languageId } = request.document;
+  const fixesOf = ignoreActions(
+    { uri, languageId, text: request.document.getText() },
+    isTemplate(path),
+  );
+  return diagnostics.flatMap((found) => fixActions(request, found, fixesOf(found)));
 }
 
 /** Whether another extension has given a JSON file a language of its own. */

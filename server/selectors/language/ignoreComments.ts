@@ -1,16 +1,9 @@
 /** Comments that silence diagnostics of their line or the next: `# etcd-list-ignore CODE`, or a template's comment. */
 import { nearest } from '#common/input/nearest';
 import type { Span } from '#engine/kube/selectors/index';
-import {
-  diagnostic,
-  type Classified,
-  type CodeAction,
-  type Diagnostic,
-  changeFixes,
-  spanFix,
-} from './diagnostics';
+import { diagnostic, type Classified, type Diagnostic, changeFixes } from './diagnostics';
 import { DIAGNOSTICS, isDiagnosticCode, ruleOf, type Rule } from './rules';
-import { lineAt, linesBetween, skipBlanks } from '#common/sourceText/lines';
+import { lineAt, linesBetween } from '#common/sourceText/lines';
 
 const MARK = /(?:#|\/\*)[ \t]*etcd-list-ignore/;
 /** Also matches quoted texts, to pass over a comment's mark in them. */
@@ -163,28 +156,6 @@ function unusedCode({ code, span, line }: IgnoredCode): Diagnostic {
       ? 'Add the code of a diagnostic, such as selects-no-pod.'
       : `"${code.slice(0, 60)}" is not the code of a diagnostic.${form}`;
   return diagnostic('no-effect', message, span, fixes);
-}
-
-/** The fix that puts an ignore comment above the line, or above the first line of its command. */
-export function ignoreAction(text: string, { code, span, anchor = span }: Diagnostic): CodeAction {
-  let start = lineStart(text, anchor.start);
-  for (;;) {
-    const before = /\\(\r\n?|\n)$/.exec(text.slice(Math.max(0, start - 3), start));
-    if (before === null) break;
-
-    start = lineStart(text, start - before[0].length);
-  }
-
-  const indent = text.slice(start, skipBlanks(text, start, text.length));
-  const lineEnd = /\r\n?|\n/.exec(text)?.[0] ?? '\n';
-  const comment = `${indent}# etcd-list-ignore ${code}${lineEnd}`;
-  return spanFix(`Ignore ${code} here`, { start, end: start }, comment, false);
-}
-
-function lineStart(text: string, offset: number): number {
-  let start = offset;
-  while (start > 0 && !/[\r\n]/.test(text.charAt(start - 1))) start--;
-  return start;
 }
 
 /** The codes by which a comment or a flag may name the diagnostic. */

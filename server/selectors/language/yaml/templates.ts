@@ -143,7 +143,7 @@ export function maskWithinScalars(text: string): MaskedText | undefined {
 }
 
 /** The lexer adds these to the text. */
-const LEXER_MARKS: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR]);
+export const LEXER_MARKS: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR]);
 
 function mask<T extends MaskedTemplate>(
   text: string,

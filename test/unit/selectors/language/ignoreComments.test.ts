@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ignoreAction, withoutIgnored } from '#selectors/language/ignoreComments';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
 import { openDocument } from '#selectors/language/openDocument';
-import { applyEdits } from '#common/sourceText/mappedText';
 import { runRules } from '#selectors/language/across/runRules';
 
 const service = (comment: string): string => `apiVersion: v1
@@ -89,18 +88,5 @@ describe('an etcd-list-ignore comment', () => {
 
   it('is not reported as unused when its diagnostic needs a connection', () => {
     expect(shown('# etcd-list-ignore selects-nothing\nlist pods\n', 'a.etcdlist')).toEqual([]);
-  });
-});
-
-describe('the quick fix', () => {
-  it.each([
-    ['a.yaml', service('')],
-    ['a.yaml', service('').replaceAll('\n', '\r\n')],
-    ['a.etcdlist', "list pods\n###\nkubectl get pods -A \\\n  -l 'a=1,a=2'\n"],
-  ])('inserts a comment that silences the diagnostic: %s', (uri, text) => {
-    const [first] = analyzed(text, uri);
-    const after = applyEdits(text, ignoreAction(text, first!).edits);
-    expect(shown(after, uri)).toEqual([]);
-    expect(after.length).toBeGreaterThan(text.length);
   });
 });
