@@ -4,6 +4,7 @@ import { defaultSettings } from '../../server/protocol/settings';
 import { commandContributions, keybindings } from './commands';
 import { languageContributions } from './languages';
 import { configuration, restrictedConfigurations } from './settings';
+import { suggestKeys } from './suggestKeys';
 import { Text } from './texts';
 import { viewContributions } from './views';
 import { walkthroughs } from './walkthrough';
@@ -43,7 +44,7 @@ export const manifest = {
     ...commandContributions,
     ...viewContributions,
     walkthroughs,
-    keybindings,
+    keybindings: [...keybindings, ...suggestKeys],
     ...languageContributions,
     configuration,
   },

@@ -98,6 +98,12 @@ export const serverLanguages: readonly string[] = [
   queryLanguage,
 ];
 
+/**
+ * The `data` of a completion that Enter must not accept unless the user chose it. Also the context key that
+ * holds the document's language while such a list shows.
+ */
+export const enterEndsLine = 'etcdList.enterEndsLine';
+
 /** Document selectors for both query file formats. */
 export const queryDocuments: readonly (
   { readonly language: string } | { readonly pattern: string }

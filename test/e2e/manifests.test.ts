@@ -83,42 +83,7 @@ spec:
           component: shop
 `;
 
-const SERVICE = 'apiVersion: v1\nkind: Service\nmetadata: { name: shop }\nspec:\n  selector:';
-
-/** The list is open between `before` and `after`, and shows `first`, when `keys` and Enter come. */
-const HURRIED = [
-  { before: '\n    component: s', after: '', first: 's', keys: 'ho', value: 'sho' },
-  { before: '\n    component: ', after: '', first: 'shop', keys: 'sho', value: 'sho' },
-  { before: '\n    component: "s', after: '"', first: 's', keys: 'ho', value: 'sho' },
-  { before: ' { component: s', after: ' }', first: 's', keys: 'ho', value: 'sho' },
-  { before: '\n    component: ', after: '', first: 'shop', keys: '', value: 'shop' },
-].map((each, i) => ({ ...each, name: `hurried-${i}.yaml` }));
-
-const AFFINITY = `apiVersion: v1
-kind: Pod
-spec:
-  affinity:
-    nodeAffinity:
-      requiredDuringSchedulingIgnoredDuringExecution:
-        nodeSelectorTerms:
-        - matchExpressions:
-          - key: `;
-const SPREAD = 'apiVersion: v1\nkind: Pod\nspec:\n  topologySpreadConstraints:\n  - topologyKey: ';
-
-/** A standard label of Nodes contains each of these keys. */
-const KEYS = [
-  { name: 'expression.yaml', before: AFFINITY, key: 'role' },
-  { name: 'topology.yaml', before: SPREAD, key: 'node' },
-  { name: 'dotted.yaml', before: SPREAD, key: 'topology.k' },
-];
-
-/** The editor would offer the words of the comment. */
-const NEW_VALUE = `# shinyfront backend\n${SERVICE}\n    component: `;
-
 const files = {
-  ...Object.fromEntries(KEYS.map(({ name, before }) => [name, before])),
-  'new-value.yaml': NEW_VALUE,
-  ...Object.fromEntries(HURRIED.map(({ name, before, after }) => [name, SERVICE + before + after])),
   'enter-on.yaml': '',
   'enter-off.yaml': '',
   'shop.yaml': SHOP,
@@ -154,14 +119,6 @@ async function rowsAt(code: Workbench, word: string, keys: string, row: RegExp):
   return await rows.allInnerTexts();
 }
 
-/** Opens a file with the cursor at its end, where Enter accepts a suggestion. */
-async function openAtEnd(code: Workbench, name: string): Promise<void> {
-  await code.openFile(name);
-  await setEnter(code, 'on');
-  await code.page.locator('.editor-instance .view-lines').click();
-  await code.page.keyboard.press('Control+End');
-}
-
 /** Sets it for all languages. The line numbers change with it, and show when it has arrived. */
 async function setEnter(code: Workbench, setting: string): Promise<void> {
   code.server.changeSettings({
@@ -170,34 +127,6 @@ async function setEnter(code: Workbench, setting: string): Promise<void> {
   });
   const number = code.page.locator('.editor-instance .line-numbers', { hasText: '1' }).first();
   await number.waitFor({ state: setting === 'on' ? 'visible' : 'hidden' });
-}
-
-/** Waits until Enter would accept this text. Opens the list if typing has not. */
-async function untilFirstSuggestion(code: Workbench, text: string): Promise<void> {
-  const focused = code.page.locator('.suggest-widget .monaco-list-row.focused .label-name');
-  let tries = 0;
-  await retry(`${text} as the first suggestion`, async (brief) => {
-    if (tries++ > 0) {
-      await code.page.keyboard.press('Escape');
-      await code.page.keyboard.press('Control+Space');
-    }
-    await focused.filter({ hasText: new RegExp(`^${text}$`) }).waitFor(brief);
-    return true;
-  });
-}
-
-/** Opens the list, and waits until it is empty or Enter would accept this text. */
-async function hasSuggestions(code: Workbench, text: string): Promise<boolean> {
-  const shown = code.page
-    .locator('.suggest-widget :is(.monaco-list-row.focused .label-name, .message):visible')
-    .filter({ hasText: new RegExp(`^(${text}|No suggestions\\.)$`) });
-  await retry(`${text} or an empty list`, async (brief) => {
-    await code.page.keyboard.press('Escape');
-    await code.page.keyboard.press('Control+Space');
-    await shown.waitFor(brief);
-    return true;
-  });
-  return (await shown.innerText()) === text;
 }
 
 async function inBothThemes(code: Workbench, name: string, show: () => Promise<unknown>) {
@@ -307,11 +236,10 @@ describeVSCode(
       await code.page.locator('.editor-instance .view-lines').click();
       for (const line of TYPED.trimEnd().split('\n')) {
         await keyboard.type(line, { delay: 30 });
-        const label = /^ +(?:app|component): (.+)/.exec(line)?.[1];
-        const hasRow = label !== undefined && (await hasSuggestions(code, label));
-        if (setting === 'on' && !line.endsWith(':')) {
-          // Outside of labels, the list has only the editor's own words.
-          await keyboard.press(hasRow ? 'Enter' : 'Escape');
+        // Outside of labels, the list has only the editor's own words.
+        const isOurs = /^ +(?:app|component): /.test(line);
+        if (setting === 'on' && !isOurs && !line.endsWith(':')) {
+          await keyboard.press('Escape');
           await code.page.locator('.suggest-widget').waitFor({ state: 'hidden' });
         }
         await keyboard.press('Enter');
@@ -323,53 +251,6 @@ describeVSCode(
       await code.page.keyboard.press('Delete');
       await code.page.keyboard.press('Control+S');
       await expect.poll(saved).toBe('');
-    });
-
-    it.each(HURRIED)('leaves $value if Enter follows $keys at once, in $name', async (each) => {
-      const { name, before, after, first, keys, value } = each;
-      const code = workbench();
-      const { keyboard } = code.page;
-      await openAtEnd(code, name);
-      for (let i = 0; i < after.length; i++) await keyboard.press('ArrowLeft');
-      await untilFirstSuggestion(code, first);
-      await keyboard.type(`${keys}\n;`);
-      await keyboard.press('Control+S');
-      const saved = () => readFileSync(join(code.folder.path, name), 'utf8');
-      await expect.poll(saved).toContain(';');
-      // Enter makes a new line if the list has closed by then.
-      const expected = `${SERVICE}${before.replace(/s$/, '')}${value};${after}`;
-      expect(saved().replace(/\s+;/, ';')).toBe(expected);
-    });
-
-    it.each(KEYS)('keeps the key $key at Enter, in $name', async ({ name, before, key }) => {
-      const code = workbench();
-      const { keyboard } = code.page;
-      await openAtEnd(code, name);
-      await keyboard.type(key, { delay: 30 });
-      await untilFirstSuggestion(code, key);
-      await code.page.locator('.suggest-widget .label-name', { hasText: '.io/' }).first().waitFor();
-      await keyboard.type('\n;');
-      await keyboard.press('Control+S');
-      const saved = () => readFileSync(join(code.folder.path, name), 'utf8');
-      await expect.poll(saved).toContain(';');
-      expect(saved()).toBe(`${before}${key};`);
-    });
-
-    it('begins a new line with one Enter after a new value', async () => {
-      const code = workbench();
-      const { keyboard } = code.page;
-      await openAtEnd(code, 'new-value.yaml');
-      await keyboard.type('sh', { delay: 30 });
-      await untilFirstSuggestion(code, 'sh');
-      await keyboard.type('iny', { delay: 30 });
-      await code.page.locator('.suggest-widget').waitFor({ state: 'hidden' });
-      await keyboard.type('\n    tier: back', { delay: 30 });
-      expect(await hasSuggestions(code, 'back')).toBe(false);
-      await keyboard.type(';');
-      await keyboard.press('Control+S');
-      const saved = () => readFileSync(join(code.folder.path, 'new-value.yaml'), 'utf8');
-      await expect.poll(saved).toContain(';');
-      expect(saved()).toBe(`${NEW_VALUE}shiny\n    tier: back;`);
     });
 
     it("marks and completes a query file and the panel's selector, without a connection", async () => {

@@ -1,4 +1,4 @@
-/** The referee for typing, with real keys: Enter changes no valid line, and accepted offers run. */
+/** The referee for typing, with real keys: one Enter ends a valid line, and accepted offers run. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { findResource } from '#engine/kube/resources/resources';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { requireOrSkip } from '#test/requireOrSkip';
-import { APPS, FILE_KINDS, NAMESPACE, validLines } from '#test/vscode/typedLines';
+import { APPS, FILE_KINDS, NAMESPACE, validLines, waysToType } from '#test/vscode/typedLines';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
@@ -25,6 +25,13 @@ const PACES = [
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 
+function wayOf(line: string, turn: number) {
+  const ways = Object.values(waysToType(line));
+  return ways[turn % ways.length]!;
+}
+
+const KEY_NAMES: Readonly<Record<string, string>> = { '\b': 'Backspace', '\x7f': 'Delete' };
+
 /** Draws lines of each kind of file. Each line gets a file of its own. */
 function drawLines(round: number) {
   const lines = Object.keys(FILE_KINDS).flatMap((kind) => {
@@ -34,8 +41,9 @@ function drawLines(round: number) {
   });
   return lines.map((each, i) => ({
     ...each,
+    typing: wayOf(each.line, i + seed),
     name: FILE_KINDS[each.kind].name.replace(/\ba\./, `line-${round}-${i}.`),
-    pace: PACES[i % PACES.length]!,
+    pace: PACES[Math.floor(i / 2) % PACES.length]!,
   }));
 }
 
@@ -49,7 +57,12 @@ const ACCEPTED = [
 
 const [OFFLINE, CONNECTED] = [drawLines(0), drawLines(1)];
 const files = {
-  ...Object.fromEntries([...OFFLINE, ...CONNECTED].map(({ name, above }) => [name, above])),
+  ...Object.fromEntries(
+    [...OFFLINE, ...CONNECTED].map(({ name, above, typing }) => [
+      name,
+      above + typing.before + typing.behind,
+    ]),
+  ),
   'chart/Chart.yaml': 'apiVersion: v2\nname: a\nversion: 1.0.0\n',
   ...Object.fromEntries(ACCEPTED.map(({ name }) => [name, ''])),
 };
@@ -60,32 +73,31 @@ async function openAtEnd(code: Workbench, name: string): Promise<void> {
   await code.page.keyboard.press('Control+End');
 }
 
-/** Types `;` where the cursor is, and returns the saved text before it. The mark shows that all keys have arrived. */
-async function textBeforeCursor(code: Workbench, name: string): Promise<string> {
+/** Types `;` where the cursor is, and returns the saved text around it. The mark shows that all keys have arrived. */
+async function textAroundCursor(code: Workbench, name: string): Promise<string[]> {
   const saved = (): string => readFileSync(join(code.folder.path, name), 'utf8');
   await code.page.keyboard.type(';');
   await code.page.keyboard.press('Control+S');
-  await expect.poll(saved).toMatch(/;$/);
-  return saved().slice(0, -1);
+  await expect.poll(saved).toContain(';');
+  return saved().split(';');
 }
 
 async function expectKept(
   code: Workbench,
-  { kind, name, above, line, pace }: (typeof OFFLINE)[number],
+  { name, above, typing, pace }: (typeof OFFLINE)[number],
 ): Promise<void> {
   const { keyboard } = code.page;
   await openAtEnd(code, name);
-  const lastWord = line.lastIndexOf(' ');
-  await keyboard.type(line.slice(0, lastWord));
-  await keyboard.type(line.slice(lastWord), { delay: pace.key });
+  for (let i = 0; i < typing.behind.length; i++) await keyboard.press('ArrowLeft');
+  for (const key of typing.keys) await keyboard.press(KEY_NAMES[key] ?? key, { delay: pace.key });
   // The pause is the user's. The line must stay as typed after any pause.
   await keyboard.press('Shift', { delay: pace.beforeEnter });
   await keyboard.press('Enter');
 
-  // In other languages than ours, Enter may only close the list.
-  const text = await textBeforeCursor(code, name);
-  expect(text.trimEnd()).toBe(above + line);
-  if (kind === 'query') expect(text).toBe(`${above}${line}\n`);
+  // The editor indents the new line.
+  const [before = '', behind = ''] = await textAroundCursor(code, name);
+  expect(before.replace(/[ \t]*$/, '')).toBe(`${above}${typing.end[0]}\n`);
+  expect(behind.trim()).toBe(typing.end[1].trim());
 }
 
 const missing =
@@ -144,7 +156,7 @@ describe.skipIf(missing)('typing', () => {
       await openAtEnd(code, name);
       await offer(typed, first);
       await code.page.keyboard.press('Tab');
-      expect(await textBeforeCursor(code, name)).toBe(wanted);
+      expect(await textAroundCursor(code, name)).toEqual([wanted, '']);
     });
 
     it('offers without Ctrl+Space, even if the keys come faster than the answers', async () => {

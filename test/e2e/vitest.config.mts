@@ -9,10 +9,10 @@ const withPictures = process.env['PICTURES'] === '1';
 
 /** What each commit runs: the first list on a cluster, the main features, Secrets and workspace trust. */
 const MAIN_FILES =
-  '{smoke,package,ownCluster,tokens,status,queryFiles,manifests,closedFiles,helm,secrets,workspaceTrust}.test.ts';
+  '{smoke,package,ownCluster,tokens,status,queryFiles,manifests,enterKey,closedFiles,helm,secrets,workspaceTrust}.test.ts';
 
 function chosenFiles(): string {
-  if (process.env['TEST_RELEASES'] === 'others') return 'smoke.test.ts';
+  if (process.env['TEST_RELEASES'] === 'others') return '{smoke,enterKey}.test.ts';
   return process.env['TEST_SIZE'] === 'quick' ? MAIN_FILES : '**/*.test.ts';
 }
 

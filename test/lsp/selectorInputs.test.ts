@@ -101,6 +101,7 @@ describe('completion', () => {
       '|',
       'tier|',
       'ti|er',
+      'tie|x',
       'app=ngin|',
       'app in (ngin|',
       'tie,tie|',
@@ -111,6 +112,12 @@ describe('completion', () => {
       expect(await preselected(marked), marked).toBeUndefined();
     }
     expect(await preselected('status.phas|', 'fieldSelector')).toBeUndefined();
+  });
+
+  it('replaces nothing behind the cursor', async () => {
+    const { client } = await connected();
+    const [first] = await complete(client, 'labelSelector', 'app=ngi|tier=web');
+    expect(first).toMatchObject({ text: 'nginx', start: 'app='.length, end: 'app=ngi'.length });
   });
 
   it('says that the items come from a sample', async () => {

@@ -140,7 +140,17 @@ describe('package.json', () => {
     const inEditor = inMenus('editor/context').filter((each) => !forOtherFiles.includes(each));
     const { runQuery, runAllQueries, explainQuery, copyQueryAs } = commands;
     expect(inEditor).toEqual([runQuery, runAllQueries, explainQuery, copyQueryAs]);
-    expect(manifest.contributes.keybindings).toMatchObject([{ command: commands.runQuery }]);
+    expect(manifest.contributes.keybindings[0]).toMatchObject({ command: commands.runQuery });
+  });
+
+  it('binds other keys only while our suggestions show', () => {
+    const others = manifest.contributes.keybindings.slice(1);
+    expect(others.map(({ key }) => key)).toEqual(['enter', 'down', 'up', 'pagedown', 'pageup']);
+    for (const { when } of others) {
+      expect(when).toMatch(
+        /^editorLangId in etcdList\.enterEndsLine && .*suggestWidgetVisible && /,
+      );
+    }
   });
 
   it('keeps snippets out of the suggestions in query files', () => {

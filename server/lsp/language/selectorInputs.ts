@@ -32,7 +32,13 @@ import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../knownTargets';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { Router } from '../router';
-import { mergedItems, storedNames, usesWorkspace, waitForWorkspace } from './completion';
+import {
+  mergedItems,
+  storedNames,
+  untilCursor,
+  usesWorkspace,
+  waitForWorkspace,
+} from './completion';
 import { moveToFields } from './moveToFields';
 import type { Workspace } from './languageParts';
 
@@ -198,7 +204,7 @@ async function completeSelector(
     storedNames({ stored }, context, signal),
     !usesWorkspace(context) || waitForWorkspace(readWorkspace),
   ]);
-  const found = mergedItems(context, objects.placesFrom(), names);
+  const found = mergedItems(untilCursor(context, offset), objects.placesFrom(), names);
   const items = found.items.map(({ label, detail, edit }): SelectorCompletion => ({
     label,
     detail,
@@ -206,7 +212,7 @@ async function completeSelector(
     ...edit.span,
   }));
   const [first] = items;
-  if (first && completeKey(items, context, text) === first) {
+  if (first && offset === context.span.end && completeKey(items, context, text) === first) {
     items[0] = { ...first, isPreselected: true };
   }
 

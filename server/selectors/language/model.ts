@@ -92,7 +92,7 @@ export type CompletionKind =
 
 export interface CompletionContext {
   readonly kind: CompletionKind;
-  /** The whole word to replace, including the part after the cursor. */
+  /** The whole word at the cursor. A completion replaces only the part before the cursor. */
   readonly span: Span;
   /** The decoded text before the cursor. */
   readonly typed: string;
@@ -119,4 +119,6 @@ export interface CompletionChoice {
   readonly text: string;
   /** One short line. */
   readonly detail: string;
+  /** Replaces the context's suffix for this choice. */
+  readonly suffix?: string;
 }

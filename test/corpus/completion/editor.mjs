@@ -99,13 +99,8 @@ export async function startEditor(program, helm, root) {
       const { before, ...position } = cursorIn(text);
       for (let retries = 0; ; retries++, await pause(POLL_MS)) {
         const { isIncomplete, items } = await request('completion', file, position);
-        // A list that protects the typed text always stays incomplete.
-        if (
-          !isIncomplete ||
-          items[0]?.preselect ||
-          items.length >= 100 ||
-          retries === MAX_RETRIES
-        ) {
+        // A list whose first row says that Enter ends the line always stays incomplete.
+        if (!isIncomplete || items[0]?.data || items.length >= 100 || retries === MAX_RETRIES) {
           return inEditorOrder(items, before, match);
         }
       }

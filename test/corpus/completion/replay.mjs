@@ -47,9 +47,7 @@ async function askAbout(editor, selector) {
     const { document, ...asked } = question;
     const marked = before + document + after;
     const items = await editor.complete(file, marked);
-    // The row that keeps the typed letters is no suggestion.
-    const isTyped = ({ detail }) => asked.variant === 'two letters' && detail === 'as typed';
-    const texts = items.filter((item) => !isTyped(item)).map(({ textEdit }) => textEdit.newText);
+    const texts = items.map(({ textEdit }) => textEdit.newText);
     const rank = texts.findIndex((each) => isRight(each, question, selector)) + 1;
     const place = { folder: basename(root), file, line: line + 1, name };
     const row = { ...place, type, kind, ...asked, rank, first: texts[0] };

@@ -10,8 +10,7 @@ import { typeLine, withoutExtension } from './typist.mjs';
 
 const OUTCOMES = {
   'new line': 'begins a new line',
-  'second Enter': 'closes a list that has other rows',
-  swallowed: 'closes a list that has no other row',
+  swallowed: 'only closes the list',
   changed: 'changes the line with a row of ours',
   word: 'changes the line with a word of the file',
 };

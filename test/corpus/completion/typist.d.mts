@@ -9,15 +9,16 @@ export interface TypistServer {
 }
 
 export interface Typed {
-  readonly outcome: 'new line' | 'second Enter' | 'swallowed' | 'changed' | 'word';
+  /** What Enter does, and the line after it. */
+  readonly outcome: 'new line' | 'swallowed' | 'changed' | 'word';
   readonly result: string;
+  /** The text behind the cursor. */
+  readonly rest: string;
+  /** The line, with `‸` at the cursor, after accepting each row instead. */
+  readonly offers: readonly string[];
 }
 
-/** The characters of `line` before `from` are there already. */
-export function typeLine(
+export function pressKeys(
   server: TypistServer,
-  above: string,
-  line: string,
-  below: string,
-  from?: number,
+  typing: Readonly<Record<'above' | 'before' | 'keys' | 'behind' | 'below', string>>,
 ): Promise<Typed>;

@@ -7,6 +7,8 @@ import { CURSOR } from './selectors.mjs';
 const WORD = /-?\d*\.\d\w*|[^\s!-/:-@[-^`{-~]+/g;
 const CLOSERS = { '"': '"', "'": "'", '{': '}', '[': ']', '(': ')' };
 
+const [BACKSPACE, DELETE] = ['\b', '\x7f'];
+
 const NO_ROWS = { items: [], isIncomplete: false };
 
 export const withoutExtension = { triggers: [], list: () => NO_ROWS };
@@ -17,12 +19,13 @@ class Typist {
   /** What the editor has closed behind the cursor. */
   closers = '';
 
-  constructor(server, above, indent, below) {
-    Object.assign(this, { server, above, typed: indent, below });
+  /** `behind` is the rest of the cursor's line. */
+  constructor(server, above, indent, below, behind = '') {
+    Object.assign(this, { server, above, typed: indent, below, behind });
   }
 
   get text() {
-    return this.above + this.typed + CURSOR + this.closers + this.below;
+    return this.above + this.typed + CURSOR + this.closers + this.behind + this.below;
   }
 
   /** The word that ends at the cursor, which may be empty. */
@@ -33,6 +36,22 @@ class Typist {
   }
 
   async press(key) {
+    if (key === BACKSPACE) await this.backspace();
+    else if (key !== DELETE) await this.type(key);
+    // The cursor stays, so the editor keeps its rows and asks nothing.
+    else this.behind = this.behind.slice(1);
+  }
+
+  /** Left of where its rows came, the editor asks again within a word, and else closes the list. */
+  async backspace() {
+    this.typed = this.typed.slice(0, -1);
+    const { session, word } = this;
+    if (session && this.typed.length >= session.column) this.open(session, session.start);
+    else if (session && word.text === '') this.session = undefined;
+    else await this.openIfInWord();
+  }
+
+  async type(key) {
     this.closers =
       this.closers[0] === key ? this.closers.slice(1) : (CLOSERS[key] ?? '') + this.closers;
     this.typed += key;
@@ -78,26 +97,47 @@ class Typist {
     return { items, isIncomplete: false, hasWords: true };
   }
 
-  /** The line after the first row is accepted, which also replaces what was typed since it came. */
-  accepted() {
-    const { shown, column } = this.session;
-    const { range, newText } = shown[0].textEdit;
+  /** The line after a row is accepted, which also replaces what was typed since it came. */
+  accepted({ textEdit: { range, newText } }) {
+    const { column } = this.session;
     const end = { ...range.end, character: range.end.character + this.typed.length - column };
     const text = accept(this.text, { textEdit: { range: { ...range, end }, newText } });
-    return text.slice(this.above.length, text.length - this.below.length).replace(CURSOR, '');
+    return text.slice(this.above.length, text.length - this.below.length);
+  }
+
+  /** What Enter does now, and the line after it. */
+  enter() {
+    const { session } = this;
+    const line = this.typed + this.closers + this.behind;
+
+    // The server marks the first row of a list in which the extension's key binding takes Enter.
+    if (session === undefined || session.items[0].data) {
+      return { outcome: 'new line', result: line };
+    }
+    const result = this.accepted(session.shown[0]).replace(CURSOR, '');
+    if (result === line) return { outcome: 'swallowed', result };
+    return { outcome: session.hasWords ? 'word' : 'changed', result };
+  }
+
+  /** The rest of the line, and the line after accepting each row of ours instead of pressing Enter. */
+  offers() {
+    const rows = this.session?.hasWords ? [] : (this.session?.shown ?? []);
+    return { rest: this.closers + this.behind, offers: rows.map((row) => this.accepted(row)) };
   }
 }
 
 /**
- * Types `line` between `above` and `below`, and presses Enter. `server` has the `triggers`, a `list` for a
- * text with a cursor, and the editor's `match`. Returns what Enter did, and the line after it.
+ * Presses the keys between `before` and `behind`, on a line between `above` and `below`, and then Enter.
+ * `server` has the `triggers`, a `list` for a text with a cursor, and the editor's `match`.
  */
-export async function typeLine(server, above, line, below, from = line.search(/[^ ]|$/)) {
-  const typist = new Typist(server, above, line.slice(0, from), below);
-  for (const key of line.slice(from)) await typist.press(key);
-  const { session } = typist;
-  if (session === undefined) return { outcome: 'new line', result: line };
-  const result = typist.accepted();
-  if (result !== line) return { outcome: session.hasWords ? 'word' : 'changed', result };
-  return { outcome: session.shown.length > 1 ? 'second Enter' : 'swallowed', result };
+export async function pressKeys(server, { above, before, keys, behind, below }) {
+  const typist = new Typist(server, above, before, below, behind);
+  for (const key of keys) await typist.press(key);
+  return { ...typist.enter(), ...typist.offers() };
+}
+
+/** Types a whole line but its indentation. */
+export function typeLine(server, above, line, below) {
+  const from = line.search(/[^ ]|$/);
+  return pressKeys(server, { above, before: line.slice(0, from), keys: line.slice(from), below });
 }

@@ -56,9 +56,13 @@ const SELECTORS = [
   ),
 ] as const;
 
+/** The editor closes their quotes and brackets by itself. */
+const ENCLOSED = ["'app=web'", '"app=prod"', "'app in (web,ca)'", '"app notin (cart, we)"'];
+
 const commands = (verb: string): string[] => [
   ...RESOURCES.map((name) => `kubectl ${verb} ${name}`),
   ...NAMESPACES.map((name) => `kubectl ${verb} pods -l app=web -n ${name}`),
+  ...ENCLOSED.map((text) => `kubectl ${verb} pods -n ${NAMESPACE} -l ${text}`),
   ...SELECTORS.map(([resource, kind, text]) => {
     const flag = kind === 'label' ? '-l' : '--field-selector';
     return `kubectl ${verb} ${resource} -n ${NAMESPACE} ${flag} ${text}`;
@@ -72,6 +76,7 @@ function queryLines(): TypedLine[] {
   return lines('query', '', [
     ...FLAGS.map((flag) => `kubectl get pods ${flag}`),
     ...commands('get'),
+    ...['app%3Dwe', 'app=web&limit=5'].map((text) => `GET /api/v1/pods?labelSelector=${text}`),
   ]);
 }
 
@@ -87,6 +92,7 @@ function yamlQueryLines(): TypedLine[] {
       ...NAMESPACES.flatMap((name) => [`namespace: ${name}`, `name: ${name}`]),
       ...switches.flatMap(({ name }) => [`${name}: true`, `${name}: false`]),
       'resourceVersionMatch: Exact',
+      ...ENCLOSED.map((text) => `labelSelector: ${text}`),
     ]),
     ...SELECTORS.flatMap(([resource, kind, text]) =>
       lines('yamlQuery', `resource: ${resource}\nnamespace: ${NAMESPACE}\n`, [
@@ -105,7 +111,16 @@ function objectLines(kind: FileKind, name: string, values: readonly string[]): T
     'spec:\n  template:\n    metadata:\n      labels:\n        ',
   ];
   const labels = values.flatMap((value) => [`app: ${value}`, `env: ${value}`]);
-  return places.flatMap((place) => lines(kind, head + place, labels));
+  const quoted = ['app: "we"', "app: 'web'", '"app": "prod"'];
+  const expression = 'spec:\n  selector:\n    matchExpressions:\n    - key: app\n      ';
+  return [
+    ...places.flatMap((place) => lines(kind, head + place, [...labels, ...quoted])),
+    ...lines(kind, head + expression, [
+      'operator: In',
+      'values: [we, "ca"]',
+      'values: [cart, web]',
+    ]),
+  ];
 }
 
 export function validLines(): TypedLine[] {
@@ -118,4 +133,45 @@ export function validLines(): TypedLine[] {
     ...objectLines('manifest', 'web', VALUES),
     ...objectLines('chart', '{{ .Release.Name }}', [...VALUES, ...templated]),
   ];
+}
+
+/** The keys, in which `\b` is Backspace and `\x7f` Delete, are pressed between `before` and `behind`. */
+export interface Typing {
+  readonly before: string;
+  readonly keys: string;
+  readonly behind: string;
+  /** The line's text on both sides of the cursor after the keys. */
+  readonly end: readonly [string, string];
+}
+
+/** Ways in which a user arrives at a valid line. A space makes the editor ask again, so the keys start at one. */
+export function waysToType(line: string): Readonly<Record<string, Typing>> {
+  const opening = line.search(/["'[]|$/);
+  const from = Math.max(0, line.lastIndexOf(' ', opening));
+  const [before, keys] = [line.slice(0, from), line.slice(from)];
+  const way = (more: string, behind = '', left = behind): Typing => ({
+    before,
+    keys: keys + more,
+    behind,
+    end: [line, left],
+  });
+
+  // The editor closes a quote only before a blank, so a glued word needs a line without one.
+  const glued = opening < line.length ? ' ' : '';
+  const [closers = ''] = /["')\]]*$/.exec(line) ?? [];
+  const inside = line.slice(0, line.length - closers.length);
+  const word = Math.max(0, inside.search(/[a-z\d]*$/i));
+  return {
+    plain: way(''),
+    backspace: way('xs\b\b'),
+    delete: way('\x7f\x7f', `${glued}x`.padEnd(2, 'x'), ''),
+    comment: way('', ' # note'),
+    glued: way('', `${glued}rare=yes`),
+    inside: {
+      before: inside.slice(0, word),
+      keys: inside.slice(word),
+      behind: closers,
+      end: [inside, closers],
+    },
+  };
 }

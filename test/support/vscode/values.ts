@@ -28,7 +28,6 @@ export const Location = classWith('uri', 'range');
 export const MarkdownString = classWith('value');
 export const McpStdioServerDefinition = classWith('label', 'command', 'args', 'env', 'version');
 export const DocumentLink = classWith('range', 'target');
-export const SnippetString = classWith('value');
 export const TabInputText = classWith('uri');
 export const TabInputWebview = classWith('viewType');
 export const ThemeColor = classWith('id');
@@ -83,8 +82,4 @@ export class Uri {
     const start = this.scheme === 'file' ? 'file://' : `${this.scheme}:`;
     return start + this.path + (this.query && `?${this.query}`);
   }
-}
-
-export class CompletionItem {
-  constructor(readonly label: string) {}
 }

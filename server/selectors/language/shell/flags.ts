@@ -72,11 +72,11 @@ export function otherFlag(
 export const OUTPUT_HAS_NO_EFFECT = 'The command or view that runs it chooses the output.';
 
 /** Flags to offer: those that are part of a request. */
-export function flagChoices(flags: readonly ShellFlag[]): CompletionChoice[] {
+export function flagChoices(flags: readonly ShellFlag[], hasValue: boolean): CompletionChoice[] {
   return flags
     .filter(({ effect }) => effect === 'request')
-    .flatMap(({ name, short, about }) => [
-      { text: `--${name}`, detail: about },
+    .flatMap(({ name, short, about, value }) => [
+      { text: `--${name}`, detail: about, suffix: hasValue || value === 'switch' ? '' : '=' },
       ...(short === '' ? [] : [{ text: `-${short}`, detail: about }]),
     ]);
 }

@@ -196,11 +196,11 @@ function isValid({ kind }: CompletionContext, text: string): boolean {
 }
 
 function toCompletionItem(
-  { text, detail, fitsRest, aliases }: StoredCandidate,
+  { text, detail, fitsRest, aliases, suffix }: StoredCandidate,
   context: CompletionContext,
   place: number,
 ): CompletionItem[] {
-  const { kind, span, typed, encoding, suffix = '' } = context;
+  const { kind, span, typed, encoding } = context;
   const put = encodeText(kind === 'fieldValue' ? escapeFieldValue(text) : text, encoding);
 
   // An empty value can be inserted only if it is written with quotes.
@@ -219,7 +219,7 @@ function toCompletionItem(
     {
       label: cellText(text === '' ? put : text),
       detail,
-      edit: { span, text: put + suffix },
+      edit: { span, text: put + (suffix ?? context.suffix ?? '') },
       filterText: isAbbreviated ? typed : written,
       ...(fitsRest && { fitsRest }),
       sortText: String(place).padStart(4, '0'),

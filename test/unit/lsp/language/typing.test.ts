@@ -1,5 +1,5 @@
 /**
- * The referee for typing: Enter changes no valid line, and each offer works on the cluster.
+ * The referee for typing: Enter ends a valid line, an offer changes only its word, and works on the cluster.
  * `TYPING=all` types every line, and orders the offers with VS Code's own matcher, which it installs.
  */
 import { join } from 'node:path';
@@ -15,14 +15,21 @@ import { QueryFile } from '#selectors/language/query/queryFile';
 import { namespace, object, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { startClient } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
-import { APPS, FILE_KINDS, NAMESPACE, validLines, type FileKind } from '#test/vscode/typedLines';
+import {
+  APPS,
+  FILE_KINDS,
+  NAMESPACE,
+  validLines,
+  waysToType,
+  type FileKind,
+} from '#test/vscode/typedLines';
 import manifest from '../../../../package.json' with { type: 'json' };
 import { accept, cursorIn, inEditorOrder, type Matcher } from '../../../corpus/completion/rows.mjs';
-import { typeLine } from '../../../corpus/completion/typist.mjs';
+import { pressKeys } from '../../../corpus/completion/typist.mjs';
 import { inProcessThread } from './support';
 
 const isAll = process.env['TYPING'] === 'all';
-const LINES_PER_KIND = 25;
+const LINES_PER_KIND = 24;
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -129,36 +136,74 @@ function drawLines(kind: FileKind) {
   return fc.sample(fc.subarray(all, { minLength: count, maxLength: count }), 1).flat();
 }
 
+/** Gives each line one way to type it. The seed decides which. */
+function drawTypings(kind: FileKind) {
+  const drawn = drawLines(kind);
+  const choices = fc.sample(fc.noBias(fc.nat()), drawn.length);
+  return drawn.map(({ above, line }, i) => {
+    const ways = Object.entries(waysToType(line));
+    const [way, typing] = ways[choices[i]! % ways.length]!;
+    const start = above.lastIndexOf('\n') + 1;
+    const indent = above.slice(start);
+    const before = indent + typing.before;
+    const end = [indent + typing.end[0], typing.end[1]] as const;
+    return { ...typing, way, above: above.slice(0, start), before, end, below: '\n' };
+  });
+}
+
+const quotesIn = (text: string): string => text.replace(/[^"']/g, '');
+
+/** Whether an accepted offer has kept all but the word before the cursor, and added no single quote. */
+function changesOnlyItsWord(offer: string, before: string, rest: string): boolean {
+  const kept = before.replace(/[\w./%-]*$/, '');
+  const isEven = (quotesIn(offer).length - quotesIn(before + rest).length) % 2 === 0;
+  return offer.startsWith(kept) && offer.endsWith(`‸${rest}`) && isEven;
+}
+
 describe.each([
   ['connected', true],
   ['not connected', false],
-])('Enter, %s', (_title, isConnected) => {
-  it('changes no valid line, and ends it at once unless a longer offer is shown', async () => {
+])('typing, %s', (_title, isConnected) => {
+  it('ends a valid line with one Enter, and keeps the text around an accepted offer', async () => {
     const editor = await startEditor(isConnected);
     const faults: string[] = [];
+    let offered = 0;
     for (const kind of Object.keys(FILE_KINDS) as FileKind[]) {
-      if (settingFor(kind, 'editor.acceptSuggestionOnEnter') === 'off') continue;
+      const acceptsOnEnter = settingFor(kind, 'editor.acceptSuggestionOnEnter') !== 'off';
+      const server = { triggers: TRIGGERS, match, list: (text: string) => editor.list(kind, text) };
+      for (const typing of drawTypings(kind)) {
+        const { outcome, result, rest, offers } = await pressKeys(server, typing);
+        const [before, behind] = typing.end;
+        const place = `${kind}, ${typing.way}: ${before.trim()}‸${behind}`;
+        expect(rest, place).toBe(behind);
+        if (acceptsOnEnter && outcome !== 'new line') {
+          faults.push(`${place} → ${result.trim()} (${outcome})`);
+        }
 
-      const list = (marked: string) => editor.list(kind, marked);
-      for (const { above, line } of drawLines(kind)) {
-        const start = above.lastIndexOf('\n') + 1;
-        const whole = above.slice(start) + line;
-
-        // A space makes the editor ask again, so the keys before the last one do not matter.
-        const { outcome, result } = await typeLine(
-          { triggers: TRIGGERS, list, match },
-          above.slice(0, start),
-          whole,
-          '\n',
-          whole.lastIndexOf(' '),
-        );
-        const isKept = outcome === 'new line' || outcome === 'second Enter';
-        if (!isKept) faults.push(`${kind}: ${line} → ${result.trim()} (${outcome})`);
+        offered += offers.length;
+        const harmful = offers.find((offer) => !changesOnlyItsWord(offer, before, rest));
+        if (harmful !== undefined) faults.push(`${place} → ${harmful.trim()} (Tab)`);
       }
     }
 
     expect(faults).toEqual([]);
+    expect(offered).toBeGreaterThan(0);
   });
+});
+
+it.each([
+  ['list pods --limi‸', 'list pods --limit=‸'],
+  ['list pods --limi‸ -A', 'list pods --limit=‸ -A'],
+  ['list pods --limi‸ | wc', 'list pods --limit=‸ | wc'],
+  ['list pods --limi‸--watch', 'list pods --limit=‸--watch'],
+  ['list pods --limi‸=5', 'list pods --limit‸=5'],
+  ['list pods --limi‸ 5', 'list pods --limit‸ 5'],
+  ['list pods --all-n‸', 'list pods --all-namespaces‸'],
+])('adds = to a name that lacks its value, and then offers values: %s', async (marked, wanted) => {
+  const { list } = await startEditor(false);
+  const [first] = (await list('query', marked)).items;
+  expect(accept(marked, first!)).toBe(wanted);
+  expect(first?.command !== undefined).toBe(wanted.includes('=‸'));
 });
 
 it("leaves Enter and the file's words out of a query file, where Tab takes the best offer", async () => {
@@ -257,11 +302,11 @@ describe('offers on a cluster', () => {
   it('ask for a forbidden CRD only once', async () => {
     const { fields, requests } = await startEditor(true, { mayReadCrds: false });
     await fields('widgets', '');
-    await expect.poll(() => requests.at(-1)?.url).toContain(WIDGETS_PATH);
-    const sent = requests.length;
+    const asked = () => requests.filter(({ url }) => url?.includes(WIDGETS_PATH));
+    await expect.poll(asked).toHaveLength(1);
     expect(await fields('widgets', 'meta')).toEqual(['metadata.name', 'metadata.namespace']);
     expect(await fields('widgets', 'metadata.names')).toEqual(['metadata.namespace']);
-    expect(requests).toHaveLength(sent);
+    expect(asked()).toHaveLength(1);
   });
 
   it('have the names of Nodes only once those are in memory', async () => {

@@ -89,7 +89,7 @@ describe('completion', () => {
     expect(await labels(2, 8, false)).toEqual(['true', 'false']);
     expect(await labels(3, 0, true)).toEqual([]);
     expect(await labels(2, 8, true)).toEqual([]);
-    expect(await labels(1, 11, true)).toEqual(['(new value)', 'web']);
+    expect(await labels(1, 11, true)).toEqual(['web']);
   });
 
   it('waits for the names of custom resources', async () => {

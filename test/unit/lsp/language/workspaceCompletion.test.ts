@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { TextEdit } from 'vscode-languageserver/node';
+import { enterEndsLine } from '#protocol/names';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
@@ -23,7 +24,7 @@ interface Setting {
   readonly readWorkspace?: () => Promise<void>;
 }
 
-/** Completes at `|` in `app/open.yaml`. The lists omit the typed text and the object's own name. */
+/** Completes at `|` in `app/open.yaml`. The lists omit the hidden row and the object's own name. */
 async function completeAt(
   marked: string,
   { files = {}, uri, cursor = '|', ...rest }: Setting = {},
@@ -47,12 +48,13 @@ async function completeAt(
   );
   expect(all.map(({ sortText }) => sortText)).toEqual(all.map((it) => it.sortText).sort());
   const items = all.filter(
-    ({ label, detail }) => ![label, detail].includes('as typed') && detail !== "this object's name",
+    ({ label, detail }) => label !== 'as typed' && detail !== "this object's name",
   );
   return {
     isIncomplete,
     first: all[0],
-    afterEnter: TextDocument.applyEdits(document, all[0] ? [all[0].textEdit as TextEdit] : []),
+    endsLine: all[0]?.data === enterEndsLine,
+    afterTab: TextDocument.applyEdits(document, all[0] ? [all[0].textEdit as TextEdit] : []),
     commands: items.map(({ command }) => command?.command),
     labels: items.map(({ label }) => label),
     filters: items.map(({ filterText }) => filterText),
@@ -511,7 +513,7 @@ describe('the first item, which Enter accepts', () => {
 });
 
 /** No typed text matches it, so the editor shows no list. */
-const HIDDEN_ROW = { label: 'as typed', filterText: ' ' };
+const HIDDEN_ROW = { label: 'as typed', filterText: ' ', data: enterEndsLine };
 
 describe('Enter in an expression or a topologyKey', () => {
   const pod = (spec: string): string => `${head('v1', 'Pod')}  ${spec}\n`;
@@ -523,25 +525,32 @@ describe('Enter in an expression or a topologyKey', () => {
   const peer = (key: string): string => policy(`podSelector: {matchExpressions: [{key: ${key}}]}`);
 
   it.each([
-    [expression('key: role|'), 'role', 'node-role.kubernetes.io/control-plane'],
-    [pod('topologySpreadConstraints: [{topologyKey: zo|}]'), 'zo', 'topology.kubernetes.io/zone'],
-    [term('matchFields: [{key: name|}]'), 'name', 'metadata.name'],
-    [peer('"sha|"'), 'sha', 'shard'],
-  ])('keeps a typed key: %j', async (text, label, offered) => {
+    [expression('key: role|'), 'node-role.kubernetes.io/control-plane'],
+    [pod('topologySpreadConstraints: [{topologyKey: zo|}]'), 'topology.kubernetes.io/zone'],
+    [term('matchFields: [{key: name|}]'), 'metadata.name'],
+    [peer('"sha|"'), 'shard'],
+  ])('ends the line after a typed key: %j', async (text, offered) => {
     const found = await completeAt(text, shopBeside);
-    expect(found).toMatchObject({ afterEnter: text.replace('|', ''), isIncomplete: true });
-    expect(found.first).toMatchObject({ label, filterText: label, preselect: true });
+    expect(found).toMatchObject({ endsLine: true, isIncomplete: true });
     expect(found.labels).toContain(offered);
   });
 
   it.each([
     [peer('|'), 'app'],
     [expression('operator: |'), 'In'],
-  ])('fills %j, unless letters have come since', async (text, label) => {
-    expect((await completeAt(text, shopBeside)).first).toMatchObject({ label, preselect: true });
+  ])('fills %j', async (text, label) => {
+    expect(await completeAt(text, shopBeside)).toMatchObject({ first: { label }, endsLine: false });
   });
 
-  it.each(['key: rack|', 'key: kubernetes.io/hostname|', 'operator: In|', 'operator: Exists|'])(
+  it('ends the line after a whole operator, which is in another', async () => {
+    const found = await completeAt(expression('operator: In|'));
+    expect(found).toMatchObject({
+      labels: expect.arrayContaining(['NotIn']) as unknown,
+      endsLine: true,
+    });
+  });
+
+  it.each(['key: rack|', 'key: kubernetes.io/hostname|', 'operator: DoesNotExist|'])(
     'shows no list after %s',
     async (fields) => {
       const found = await completeAt(expression(fields));
@@ -553,10 +562,9 @@ describe('Enter in an expression or a topologyKey', () => {
     [expression('operator: Ex|'), expression('operator: Exists')],
     [service('\n    app: shop\n    sha|'), service('\n    app: shop\n    shard: ')],
     [service(' {sha|: x}'), service(' {shard: x}')],
-  ])('completes a half-typed operator, or key of a map: %j', async (text, afterEnter) => {
+  ])('completes a half-typed operator, or key of a map: %j', async (text, afterTab) => {
     const found = await completeAt(text, shopBeside);
-    expect(found.afterEnter).toBe(afterEnter);
-    expect(found.first).not.toHaveProperty('preselect');
+    expect(found).toMatchObject({ afterTab, endsLine: false });
   });
 
   it('asks again at the next letter of an operator, which may end it', async () => {
@@ -572,49 +580,40 @@ describe('Enter in a value', () => {
     `${head('v1', 'Pod')}  nodeSelector: {kubernetes.io/arch: ${value}}\n`;
 
   it.each([
-    [peer('app: gate|'), gateway, 'gate', 'gateway'],
-    [peer('app: "gate|"'), gateway, 'gate', 'gateway'],
-    [peer('app: |'), gateway, '(new value)', 'gateway'],
-    [peer('app: web|'), files, 'web', 'web-api'],
-    [named('x', ' {app: |}'), files, '(new value)', 'gateway'],
-    [named('web', ' {app: gate|}'), files, 'gate', 'gateway'],
-    [named('gateway', ' {app: gate|}'), files, 'gate', 'gateway'],
-    [named('gateway', ' {app: |gate}'), files, 'gate', 'gateway'],
-    [onNode('arm|'), {}, 'arm', 'arm64'],
+    [peer('app: gate|'), gateway, 'gateway'],
+    [peer('app: "gate|"'), gateway, 'gateway'],
+    [peer('app: |'), gateway, 'gateway'],
+    [peer('app: web|'), files, 'web-api'],
+    [named('x', ' {app: |}'), files, 'gateway'],
+    [named('web', ' {app: gate|}'), files, 'gateway'],
+    [named('gateway', ' {app: gate|}'), files, 'gateway'],
+    [named('gateway', ' {app: |gate}'), files, 'gateway'],
+    [onNode('arm|'), {}, 'arm64'],
   ])(
-    'keeps a typed value, and an empty one without evidence: %j',
-    async (text, files, label, offered) => {
+    'ends the line after a typed value, and an empty one without evidence: %j',
+    async (text, files, offered) => {
       const found = await completeAt(text, { files });
-      expect(found).toMatchObject({ afterEnter: text.replace('|', ''), isIncomplete: true });
-      expect(found.first).toMatchObject({ label, preselect: true });
+      expect(found).toMatchObject({ endsLine: true, isIncomplete: true });
       expect(found.labels).toContain(offered);
     },
   );
 
-  it('preselects no key of a map, since the editor would keep its typed start', async () => {
-    const { first } = await completeAt(service(' {ap|}'), { files });
-    expect(first).toHaveProperty('label');
-    expect(first).not.toHaveProperty('preselect');
-  });
-
   it.each([
     ['a new value', 'shiny'],
     ['a known value that begins no other', 'gateway'],
-    ['a value that is only inside a word of another', 'way'],
   ])('shows no list after %s', async (_title, value) => {
     const found = await completeAt(peer(`app: ${value}|`), { files });
     expect(found).toMatchObject({ first: HIDDEN_ROW, labels: [], isIncomplete: true });
-    expect(found.afterEnter).toBe(peer(`app: ${value}`));
+    expect(found.afterTab).toBe(peer(`app: ${value}`));
   });
 
-  it.each(['web-api', 'webApi', 'web.a-pi'])('protects api from %s', async (other) => {
-    const found = await completeAt(peer('app: api|'), { files: { 'app/a.yaml': app(other) } });
-    expect(found).toMatchObject({ first: { filterText: 'api' }, labels: [other] });
-  });
-
-  it('finds a typed value that is known only once in the list', async () => {
-    const { first } = await completeAt(peer('app: web|'), { files });
-    expect(first?.detail).toBe('Deployment web, c.yaml');
+  it.each([
+    ['app: gate|', 'app: gateway'],
+    ['app: "gate|"', 'app: "gateway"'],
+    ['app: gate|xx', 'app: gatewayxx'],
+    ['ti|app: a', 'tierapp: a'],
+  ])('is not Tab, which takes the best offer and keeps what follows: %s', async (text, wanted) => {
+    expect((await completeAt(peer(text), { files })).afterTab).toBe(peer(wanted));
   });
 
   it("keeps the file's words out of selectors and labels", async () => {
@@ -635,16 +634,16 @@ describe('Enter in a value', () => {
     [onNode('|'), 'amd64'],
   ])('fills %j, and asks again at the next letter', async (text, label) => {
     const found = await completeAt(text, { files });
-    expect(found).toMatchObject({ first: { label }, isIncomplete: true });
+    expect(found).toMatchObject({ first: { label }, endsLine: false, isIncomplete: true });
   });
 
   it.each([
-    [['gateway'], 'gateway'],
-    [['gateway', 'proxy'], '(new value)'],
-  ])("takes the cluster's value only if no other fits: %j", async (apps, label) => {
+    [['gateway'], false],
+    [['gateway', 'proxy'], true],
+  ])("takes the cluster's value only if no other fits: %j", async (apps, endsLine) => {
     const stored = storedIn(indexOf(apps.map((app) => ({ labels: { app, tier: 'edge' } }))));
-    const { first } = await completeAt(service(' {tier: edge, app: |}'), { stored });
-    expect(first?.label).toBe(label);
+    const found = await completeAt(service(' {tier: edge, app: |}'), { stored });
+    expect(found).toMatchObject({ first: { label: 'gateway' }, endsLine });
   });
 });
 
@@ -699,7 +698,7 @@ describe("a workload's own labels", () => {
     expect(await firstIn(text, TWO)).toBe(wanted);
   });
 
-  it('have the name without its kind too, so that Enter does not lengthen it', async () => {
+  it('have the name without its kind first', async () => {
     const { labels } = await completeAt(top('name: web-deployment', 'app: web|'));
     expect(labels).toEqual(['web', 'web-deployment']);
   });

@@ -28,11 +28,6 @@ import { summarizeObject, untemplatedTextAt } from '../summaries/summarizeObject
 import type { DocumentObject, PodLabels } from '../summaries/summary';
 import { findTextSelectors, mayContainTextSelectors } from '../checks/textSelectors';
 
-const QUOTES: ReadonlyMap<MappedText['encoding'], string> = new Map([
-  ['yamlDouble', '"'],
-  ['yamlSingle', "'"],
-]);
-
 /** A completion context, with what is needed to offer the labels of the workspace. */
 export interface ManifestCompletionContext extends CompletionContext {
   /**
@@ -382,7 +377,10 @@ export class CompletionFinder {
       alreadyUsed: [],
       choices: [],
       ...wanted,
-      ...(isKey === true ? this.withColon(span, mapped) : { span }),
+      span,
+      // The colon of a quoted key belongs behind the quote, where no completion writes.
+      ...(isKey === true &&
+        !/["']/.test(this.tree.text.charAt(span.start - 1)) && { suffix: ': ' }),
       ...(layout && mapped.encoding === 'yaml' && !this.tree.isJson && { layout }),
       typed: plain.text.slice(0, plain.cursor),
       encoding: mapped.encoding ?? 'word',
@@ -402,17 +400,6 @@ export class CompletionFinder {
     const nothing = { typed: '', key: '', alreadyUsed: [], choices: [] };
     const span = { start: this.at, end: this.at };
     this.found ??= { ...nothing, kind: 'choice', span, target, encoding: 'word' };
-  }
-
-  /**
-   * Says what a completed key replaces and appends. It replaces the closing quote too, because the
-   * colon goes after it.
-   */
-  private withColon({ start, end }: Span, { encoding }: MappedText) {
-    const quote = QUOTES.get(encoding) ?? '';
-    const isClosed = this.tree.text.startsWith(quote, end + CURSOR_MARK.length);
-    if (!isClosed) return { span: { start, end } };
-    return { span: { start, end: end + quote.length }, suffix: `${quote}: ` };
   }
 
   /** False for a `? key`, whose colon is on another line. */

@@ -122,7 +122,7 @@ export class OwnLabels {
       : source;
   }
 
-  /** Without the short name, Enter after `app: web` would turn that into `app: web-deployment`. */
+  /** Offers the name without its kind first: `web-deployment` mostly has `app: web`. */
   private fromName(kind: string): LabelSource[] {
     const name = this.tree.fieldAt(this.object, 'metadata.name');
     if (name === undefined || stringValue(name) === undefined) return [];

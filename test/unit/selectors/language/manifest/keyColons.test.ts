@@ -33,16 +33,8 @@ describe('completing a map key', () => {
       'matchLabels:\n  tier: \n\n  # why\n  a: b',
     ],
     ['before a comment', 'matchLabels:\n  ti| # why', 'matchLabels:\n  tier:  # why'],
-    ['in double quotes', 'matchLabels:\n  "ti|"', 'matchLabels:\n  "tier": '],
-    ['in single quotes', "matchLabels:\n  'ti|'", "matchLabels:\n  'tier': "],
-    [
-      'in quotes, before others',
-      'matchLabels:\n  "ti|"\n  a: b',
-      'matchLabels:\n  "tier": \n  a: b',
-    ],
     ['in braces', 'matchLabels: {ti|}', 'matchLabels: {tier: }'],
     ['in braces, before others', 'matchLabels: {ti|, a: b}', 'matchLabels: {tier: , a: b}'],
-    ['in braces and quotes', 'matchLabels: {"ti|"}', 'matchLabels: {"tier": }'],
   ])('adds a colon: %s', (_where, marked, wanted) => {
     expect(completed(inPolicy(marked))).toBe(inPolicy(wanted));
     const broken = inPolicy(marked).replaceAll('\n', '\r\n');
@@ -50,6 +42,9 @@ describe('completing a map key', () => {
   });
 
   it.each([
+    ['in double quotes', 'matchLabels:\n  "ti|"', 'matchLabels:\n  "tier"'],
+    ['in single quotes', "matchLabels:\n  'ti|'\n  a: b", "matchLabels:\n  'tier'\n  a: b"],
+    ['in braces and quotes', 'matchLabels: {"ti|"}', 'matchLabels: {"tier"}'],
     ['that has one', 'matchLabels:\n  ti|: db', 'matchLabels:\n  tier: db'],
     ['that has one and no value', 'matchLabels:\n  ti|:', 'matchLabels:\n  tier:'],
     ['that has one after a space', 'matchLabels:\n  ti| : db', 'matchLabels:\n  tier : db'],
