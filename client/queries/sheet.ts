@@ -252,7 +252,7 @@ export class Sheet {
       if (!total || !request || ending !== '') return { ...row, state: 'stopped' };
 
       const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done', bytes });
-      return { ...row, state: 'done', plan };
+      return { ...row, state: 'done', plan, kept: total.returned };
     });
   }
 

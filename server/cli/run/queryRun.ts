@@ -29,7 +29,12 @@ export interface QueryRunParts {
 }
 
 type Outcome =
-  | { readonly kind: 'done'; readonly token: string; readonly cost: CostPlan | undefined }
+  | {
+      readonly kind: 'done';
+      readonly token: string;
+      readonly cost: CostPlan | undefined;
+      readonly kept: number;
+    }
   | { readonly kind: 'failed' | 'skipped' };
 
 export class QueryRun {
@@ -167,7 +172,7 @@ export class QueryRun {
         label,
         resource: query.request?.resource,
         state: this.stateOf(query),
-        plan: outcome?.kind === 'done' ? outcome.cost : undefined,
+        ...(outcome?.kind === 'done' && { plan: outcome.cost, kept: outcome.kept }),
       };
     });
     const leaders = queryCostLeaders(rows, '--kubernetes-version').map(({ text }) => text);

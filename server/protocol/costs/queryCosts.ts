@@ -12,6 +12,8 @@ import { laneOn, rankedFigure, versionRangesOf, type FigureName } from './ranked
 export interface QueryCostRow {
   /** Only a query that is done has one: a part would pass for the whole. */
   readonly plan?: CostPlan | undefined;
+  /** The rows that were kept. After a search, the plan has all that the server sent. */
+  readonly kept?: number | undefined;
   /** The request's line in its file, from 1. It identifies the row in a narrow editor. */
   readonly line: number;
   readonly label: string;
@@ -36,8 +38,8 @@ export const newestLane: LaneOf = ({ plan }) => laneOn(plan?.yours?.lane);
 /** The lane of our own run. Undefined on a context. */
 export const ownLane: LaneOf = ({ plan }) => (plan?.ran === 'uncached' ? plan.uncached : undefined);
 
-export function rowsOf({ plan }: QueryCostRow): number | undefined {
-  const rows = plan?.got.rows;
+export function rowsOf({ plan, kept }: QueryCostRow): number | undefined {
+  const rows = kept ?? plan?.got.rows;
   return rows === undefined ? undefined : toFigure(rows).likely;
 }
 

@@ -600,8 +600,15 @@ describe('all queries of a file', () => {
     expect(tell).not.toHaveBeenCalled();
   });
 
+  it('count the rows that a search kept, and not those that the server sent', async () => {
+    const searched = { ...total, servedBy: 'apiServer', bytes: 0, sent: 22, returned: 0 } as const;
+    const { runner, pages } = setup(() => done({ total: searched }));
+    await runner.all(fileOf(request(), request()));
+    expect(pages[0]?.at(-1)).toMatch(/^ +2 {2}pods .* 0 +0 B {2}first$/m);
+  });
+
   it('begin with a table of their costs, which one query alone does not get', async () => {
-    const served = { ...total, servedBy: 'apiServer', bytes: 0 } as const;
+    const served = { ...total, servedBy: 'apiServer', bytes: 0, returned: 2 } as const;
     const { runner, server, pages, links, runs } = setup(() => done({ total: served }));
     const etcdCost = { lists: [], plan: servedPlan(exactLane({ keys: 0, scanned: 240 })) };
     server.answers['etcdList/etcdCost'] = () => etcdCost;
