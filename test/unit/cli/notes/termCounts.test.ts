@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { startFakeCluster, type KubeJson } from '#test/apiServer/fakeCluster';
+import { object, startFakeCluster, type KubeJson } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
 
 const many = (count: number, labels: Record<string, string>, kind = 'Pod'): KubeJson[] =>
@@ -57,6 +57,16 @@ async function explain(source: string, ...args: string[]): Promise<string[]> {
   expect({ code, stdout }).toEqual({ code: 0, stdout: '' });
   return /^note: [A-Z].*/ms.exec(stderr)?.[0].trimEnd().split('\n') ?? [];
 }
+
+it('names the group of a custom resource that has no objects, since another may have that kind', async () => {
+  const empty = { kind: 'BackupList', metadata: { resourceVersion: '1' }, items: [] };
+  const { kubeconfig } = await startFakeCluster([object('a.example/v1 Backup', 'b')], {}, (url) =>
+    url.pathname.endsWith('/backups') ? [200, empty] : undefined,
+  );
+  expect(
+    await explain(`--kubeconfig=${kubeconfig}`, 'backups.a.example', '-nother', '-la=b'),
+  ).toEqual(['note: The namespace other has no backups.a.example at all.']);
+});
 
 describe.each([
   ['etcd', onEtcd],
