@@ -8,6 +8,7 @@ import { withoutPages, type Estimate, type StoredKeys } from '#explain/cost/esti
 import { storedText } from '#explain/answer/estimateText';
 import { explain } from '#explain/answer/explain';
 import type { SampledList } from '#explain/answer/measure';
+import { checkRevision } from '#explain/answer/checkRevision';
 import { measureSource } from '#explain/answer/measureSource';
 import { likelyPath, type Explanation } from '#explain/ways/model';
 import { whyNoResource, whyNotServed } from '#explain/answer/notAList';
@@ -112,7 +113,9 @@ async function measureStoredKeys(
   }
 
   const known = connectionFacts(holder, settings.current);
-  const measure = () => measureSource(asked, source, known, { signal, notice: () => undefined });
+  const options = { signal, notice: () => undefined };
+  const measure = async (): Promise<SampledList | undefined> =>
+    checkRevision(await measureSource(asked, source, known, options), source, signal);
   const list = await (connection.turns?.sample(measure, signal) ?? measure());
   const why = list && whyNotServed(list.asked);
   if (why !== undefined) throw badRequest(why);

@@ -50,7 +50,9 @@ export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQ
     return { whyNot: 'its URL has a variable' };
   }
 
-  const rest = flags.map(flagText);
+  // `kubectl events` accepts `--chunk-size`, and always asks for pages of 500.
+  const isIgnored = ({ flag }: FlagUse): boolean => verb === 'events' && flag.name === 'chunk-size';
+  const rest = flags.filter((use) => !isIgnored(use)).map(flagText);
 
   // Only the kind of output matters, and a template may have variables.
   const output = uses.findLast(({ flag }) => flag.name === 'output')?.value?.text ?? '';
