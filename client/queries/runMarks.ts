@@ -1,4 +1,4 @@
-/** Why the last run of a query failed, marked at it until its file changes or runs again. */
+/** Why the last run of a query failed, marked at it until its file changes, goes or runs again. */
 import { Diagnostic, DiagnosticSeverity, languages, Range, Uri, workspace } from 'vscode';
 import type { DiagnosticCollection } from 'vscode';
 import type { Failure } from '#protocol/messages/errors';
@@ -13,8 +13,13 @@ export class RunMarks {
 
   constructor() {
     this.collection = languages.createDiagnosticCollection('etcd LIST runs');
+
+    // The document of a file that was moved or deleted may stay open. Only deletions are watched.
+    const watcher = workspace.createFileSystemWatcher('**', true, true);
     this.subscriptions = [
       this.collection,
+      watcher,
+      watcher.onDidDelete((uri) => this.clearBelow(uri)),
       workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
         if (contentChanges.length > 0) this.collection.delete(document.uri);
       }),
@@ -24,6 +29,13 @@ export class RunMarks {
 
   clear({ uri }: Pick<EditorQueryFile, 'uri'>): void {
     this.collection.delete(Uri.parse(uri));
+  }
+
+  /** Clears the marks of a file, or of all files in a folder. */
+  private clearBelow(gone: Uri): void {
+    for (const { uri } of workspace.textDocuments) {
+      if (`${uri.toString()}/`.startsWith(`${gone.toString()}/`)) this.collection.delete(uri);
+    }
   }
 
   /** Does nothing when the file has changed since it was read. */

@@ -104,8 +104,12 @@ export const window = {
   ),
 };
 
+/** The event of every file watcher. */
+export const onDidDeleteFile = event();
+
 export const workspace = {
   isTrusted: true,
+  createFileSystemWatcher: vi.fn(() => ({ onDidDelete: onDidDeleteFile, dispose: call() })),
   textDocuments: [] as readonly unknown[],
   fs: { readFile: asyncCall(), writeFile: asyncCall() },
   asRelativePath: vi.fn((path: string) => path),

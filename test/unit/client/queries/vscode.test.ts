@@ -10,7 +10,7 @@ import { newQueryFile } from '#client/queries/saveQuery';
 import { takeHandle } from '#protocol/messages/handle';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { openQueries } from '#selectors/language/openDocument';
-import { diagnostics, fire, Range, window, workspace } from '#test/vscode/fake';
+import { diagnostics, fire, onDidDeleteFile, Range, window, workspace } from '#test/vscode/fake';
 import { connected, FakeServer, total } from '../support';
 import { alone, fileOf, request, uri } from './support';
 
@@ -165,6 +165,16 @@ describe('a failed run', () => {
     marks.mark(chosen, failure);
     fire(workspace.onDidCloseTextDocument, document);
     expect(marked()).toEqual([]);
+  });
+
+  it.each([
+    [uri, 0],
+    ['file:///a', 0],
+    ['file:///a/q', 1],
+  ])('after %s was moved away, leaves %i marks', (gone, left) => {
+    new RunMarks().mark(chosen, failure);
+    fire(onDidDeleteFile, { toString: () => gone });
+    expect(marked()).toHaveLength(left);
   });
 
   it('is not marked if the document has changed or closed', () => {
