@@ -7,10 +7,27 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { decodeText } from '#common/files/decodedText';
 import { localPath, withParents } from '#common/files/localPath';
 import { readAtOnce } from '#common/files/manifestFiles';
+import { objectScheme } from '#protocol/messages/storedObject';
 import { WORKSPACE_LIMITS } from './workspaceFiles';
 
-/** The URI schemes of old versions, in VS Code and in common extensions for version control. */
-const OLD_VERSION = /^(?:git|gitlens|git-graph|review|pr|hg|svn|vscode-local-history):/;
+/** The URI schemes that we check. Editors and extensions use any number of others for old versions. */
+const CURRENT_SCHEMES: ReadonlySet<string> = new Set([
+  'file',
+  // Unsaved text. `buffer` is Sublime Text's.
+  'untitled',
+  'buffer',
+  'vscode-notebook-cell',
+  // Remote and virtual workspaces.
+  'vscode-remote',
+  'vscode-vfs',
+  'vsls',
+  'github',
+  'ssh',
+  'sftp',
+  // Stored objects: ours, and those of the Kubernetes extension.
+  objectScheme,
+  'k8smsx',
+]);
 
 interface OpenFile {
   readonly document: TextDocument;
@@ -28,7 +45,7 @@ export class PastDocuments {
   constructor(private readonly onChanged: (document: TextDocument) => void) {}
 
   has(uri: string): boolean {
-    return this.files.get(uri)?.isPast ?? OLD_VERSION.test(uri);
+    return this.files.get(uri)?.isPast ?? !CURRENT_SCHEMES.has(uri.replace(/:.*/s, ''));
   }
 
   /** Call it when a document is opened or changed. */

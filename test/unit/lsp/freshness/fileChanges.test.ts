@@ -117,6 +117,8 @@ it('checks the workspace with the current text of a patch that the search skips'
 it.each([
   ['git:/typo.yaml?%7B%22ref%22%3A%22~%22%7D', 0],
   ['vscode-local-history:/typo.yaml', 0],
+  ['showModifications:/typo.yaml', 0],
+  ['conflictResolution:/typo.yaml', 0],
   ['untitled:Untitled-1', 1],
   ['vscode-vfs://host/typo.yaml', 1],
   ['github:/typo.yaml', 1],
