@@ -7,7 +7,7 @@ import type { SourceId } from '#protocol/connections/sources';
 
 export const SETTING_REMEDIES: Remedies = {
   chooseResource: 'choose a resource, such as pods',
-  findResource: 'choose one from the list',
+  findResource: 'the view LIST Explorer shows the resources of the open connection',
   addNamespace: 'write the namespace',
   inNamespace: (namespace) => namespace,
   findDeleted: '"Show deleted objects" on its resource may still show it',
