@@ -24,6 +24,7 @@ import type { Repair } from './findRepairs';
 import { proposeRepairs } from './labelSelectorFixes';
 import { flagMistake } from './mistakes';
 import type { KnownSelectableFields } from './selectableFields';
+import { valueListAdvice } from './valueLists';
 
 export interface CheckedSelector extends Pick<SelectorInfo, 'requirements' | 'alternatives'> {
   readonly diagnostics: readonly Diagnostic[];
@@ -177,10 +178,13 @@ export function checkRequirements(
   requirements: readonly PlacedRequirement[],
   kind: 'label' | 'field',
 ): Diagnostic[] {
+  // Field selectors have no `in`.
+  const lists = kind === 'label' ? valueListAdvice(requirements) : undefined;
   return [
-    ...findContradictions(requirements, kind).map((each) =>
-      diagnostic('contradiction', contradictionText(each), text.toDocument(each.at.span)),
-    ),
+    ...findContradictions(requirements, kind).map((each) => {
+      const message = [contradictionText(each), lists?.get(each.key)].filter(Boolean).join(' ');
+      return diagnostic('contradiction', message, text.toDocument(each.at.span));
+    }),
     ...findDuplicates(requirements).map(({ span }, i) => {
       const fixes = i < MAX_FIXED ? removeRequirementFix(text, span) : [];
       return diagnostic('duplicate-requirement', DUPLICATE, text.toDocument(span), fixes);

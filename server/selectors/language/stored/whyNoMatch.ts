@@ -5,6 +5,7 @@ import { ADVICE } from '../advice';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { isSlip } from '../selectors/typos';
+import { valueListAdvice } from '../selectors/valueLists';
 import { matchText, placeText } from './countText';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { countMatches, countRequirement } from './selectorHover';
@@ -36,6 +37,9 @@ export function whyNoMatch(
 
   if (index === undefined || count === undefined) return unknown.flatMap(localTypo);
 
+  const list = selector.form === 'text' ? listAdvice(selector, index) : undefined;
+  if (list !== undefined) return [diagnostic('selects-nothing', list, selector.anchor)];
+
   const misspellings = findMisspellings({ ...selector, requirements: unknown }, index);
   const typos = unknown.flatMap((requirement) => {
     const local = localTypo(requirement);
@@ -52,6 +56,19 @@ export function whyNoMatch(
 
   const message = `This selector matches ${matchText(0, index)}.`;
   return [diagnostic('selects-nothing', message, selector.anchor)];
+}
+
+/** Suggests `in` for several values of one key. A word alone counts only if it is a stored value, and no stored key. */
+function listAdvice({ requirements }: SelectorInfo, index: LabelIndex): string | undefined {
+  const isValue = (key: string, word: string): boolean =>
+    index.labelKeys.indexOf(word) < 0 && (index.labelValues(key)?.countOf(word) ?? 0) > 0;
+  const labels = requirements.filter(({ kind }) => kind === 'label');
+
+  // `app=a,app=b` is a contradiction, whose warning has the advice.
+  if (valueListAdvice(labels).size > 0) return undefined;
+
+  const [advice] = valueListAdvice(labels, isValue).values();
+  return advice && `${noObjectText(index)} matches this selector. ${advice}`;
 }
 
 /** Drops suggestions that differ only in numbers: a sample that has `node-16` may just lack `node-17`. */

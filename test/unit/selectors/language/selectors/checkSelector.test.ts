@@ -5,6 +5,12 @@ import { describeLabelRequirement } from '#selectors/language/stored/selectorHov
 import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
 
 describe('a label selector in a document', () => {
+  it('suggests "in" for two values of a label, but not of a field', () => {
+    const text = verbatimText('app=a,app=b', 0);
+    expect(checkLabelText(text).diagnostics[0]?.message).toMatch(/, write app in \(a,b\)\.$/);
+    expect(checkFieldText(text).diagnostics[0]?.message).toMatch(/two values at once\.$/);
+  });
+
   it('reports the upstream error at its position, with a fix', () => {
     const before = 'labels: ';
     const written = `${before}app="nginx"`;

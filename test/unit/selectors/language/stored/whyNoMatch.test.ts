@@ -27,6 +27,31 @@ it.each([
   expect(messages(text, exact)).toEqual([message]);
 });
 
+it.each(['app=nginx,cart', 'app==nginx,cart', 'tier=backend,app=nginx,cart'])(
+  'suggests a list of values for %s',
+  (text) => {
+    expect(messages(text, exact)).toEqual([
+      'No Pod in web matches this selector. A comma means AND: for any of the values, write app in (nginx,cart).',
+    ]);
+  },
+);
+
+it.each([
+  'app=nginx,tier',
+  'app=nginx,canary',
+  'app=nginx,app=cart',
+  'cart,app=nginx',
+  'app=nginx,!cart,tier',
+  'app=nginx,cart=a',
+])('suggests no list of values for %s', (text) =>
+  expect(messages(text, exact).join()).not.toContain('A comma means'),
+);
+
+it('takes a word for a key if some Pod has that key', () => {
+  const index = indexOf([...objects, { labels: { cart: 'a' } }]);
+  expect(messages('app=nginx,cart', index).join()).not.toContain('A comma means');
+});
+
 it.each(['text', 'map', 'terms'] as const)(
   'corrects the key of a node selector, but not its value: %s',
   (form) => {
