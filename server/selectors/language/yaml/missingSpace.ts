@@ -1,17 +1,43 @@
 /** Repairs `app:web`, which YAML reads as one string. */
-import type { Span } from '#common/sourceText/span';
+import { columnOf } from '#common/sourceText/lines';
+import type { Edit, Span } from '#common/sourceText/span';
 import { optionalFix, type CodeAction } from '../diagnostics';
+import { parsePlainScalar } from './scalarValue';
 
 export const ADD_SPACE = 'Add a space after the colon.';
 
-/** A key and its colon, if a value follows at once. A slash would begin the rest of a URL. */
-const KEY_BEFORE_VALUE = /^[ \t]*[\w./-]+:(?=[^\s/:])/gm;
+/** A key and its colon, and a value that follows at once. A slash would begin the rest of a URL. */
+const KEY_AND_VALUE = /^([ \t]*[\w./-]+:)([^\s/:]\S*)/gm;
 
-/** The fix for each line of a span that begins like `app:web`. None if no line does. */
-export function addSpaceFix(text: string, { start, end }: Span): CodeAction[] {
-  const edits = [...text.slice(start, end).matchAll(KEY_BEFORE_VALUE)].map(({ 0: key, index }) => {
-    const at = start + index + key.length;
+/**
+ * The fix for each line of a span that begins like `app:web`. None if no line does. The value of a
+ * label must be a string, so `version:1.0` also gets quotes.
+ */
+export function addSpaceFix(
+  text: string,
+  { start, end }: Span,
+  isLabel = isBelowLabels(text, start),
+): CodeAction[] {
+  const edits = [...text.slice(start, end).matchAll(KEY_AND_VALUE)].map((match): Edit => {
+    const [, key = '', value = ''] = match;
+    const at = start + match.index + key.length;
+    const needsQuotes = isLabel && parsePlainScalar(value).as !== 'string';
+    if (needsQuotes) return { span: { start: at, end: at + value.length }, text: ` "${value}"` };
     return { span: { start: at, end: at }, text: ' ' };
   });
   return optionalFix('Add a space', edits.length > 0 ? edits : undefined);
 }
+
+/** Whether the nearest line above with a smaller indent opens a map of labels. The text need not be valid YAML. */
+function isBelowLabels(text: string, start: number): boolean {
+  const column = columnOf(text, start);
+  const above = text.slice(Math.max(0, start - MAX_MAP_LENGTH), start - column).split('\n');
+  const parent = above.findLast((line) => {
+    const indent = line.search(/[^\s-]/);
+    return indent >= 0 && indent < column && line.charAt(indent) !== '#';
+  });
+  return /(?:labels|selector|pairs):\s*(?:#|$)/i.test(parent ?? '');
+}
+
+/** How far to look back for the key of a map. */
+const MAX_MAP_LENGTH = 5000;

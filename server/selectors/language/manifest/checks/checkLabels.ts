@@ -136,7 +136,7 @@ export function parseLabels(
 }
 
 /** Reports `{app}`, `{app=web}` and `{app:web}`, which YAML reads as a key without a value. */
-function reportBareKey(
+export function reportBareKey(
   collector: DiagnosticCollector | undefined,
   { node }: YamlValue,
   { key, keySpan, isMissingColon, isBesideTemplate }: YamlEntry,
@@ -146,7 +146,8 @@ function reportBareKey(
 
   const message =
     'Without a colon and a space, this is a key without a value, which kubectl apply drops.';
-  collector?.add(keySpan, 'read-as-other', message, addSpaceFix(collector.tree.text, keySpan));
+  const fixes = collector && addSpaceFix(collector.tree.text, keySpan, true);
+  collector?.add(keySpan, 'read-as-other', message, fixes);
 }
 
 class LabelParser {

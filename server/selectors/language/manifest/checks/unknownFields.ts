@@ -7,6 +7,7 @@ import { hasPlaceholder } from '../../yaml/templates';
 import type { YamlEntry, YamlTree, YamlValue } from '../../yaml/yamlTree';
 import type { DiagnosticCollector } from '../diagnosticCollector';
 import type { KubeObject } from '../fields/kubeObject';
+import { reportBareKey } from './checkLabels';
 import { reportRepeatedKey } from './repeatedKeys';
 import { replaceScalarFix } from '../editing/scalarFixes';
 import type { ManifestSelectorField } from '../fields/selectorFields';
@@ -21,9 +22,19 @@ export function reportUnknownFields(
 ): YamlEntry[] {
   const { members = LABEL_SELECTOR_MEMBERS, isUnchecked = false } = field.rule.options;
   const known = field.rule.form === 'members' ? members : LABEL_SELECTOR_MEMBERS;
-  const unknown = collector.tree
-    .entries(field.value, (key) => typeof key === 'string' && !known.includes(key))
-    .filter(({ key, isMissingColon }) => !isMissingColon && !hasPlaceholder(String(key.value)));
+  const others = collector.tree.entries(
+    field.value,
+    (key) => typeof key === 'string' && !known.includes(key),
+  );
+
+  // Unlike a half-typed member, `{app:web}` is meant as a label.
+  for (const entry of others.filter(({ key }) => /[:=]/.test(String(key.value)))) {
+    reportBareKey(collector, field.value, entry);
+  }
+
+  const unknown = others.filter(
+    ({ key, isMissingColon }) => !isMissingColon && !hasPlaceholder(String(key.value)),
+  );
   const rules = { members, path: field.path, isAccepted: isOpen || isUnchecked };
   const moveFixes = members.includes('matchLabels')
     ? moveToMatchLabelsFix(collector.tree, field.value, unknown)

@@ -106,6 +106,27 @@ describe('a colon without its space', () => {
     expectFix(service(wrong), service(wrong.replace(/:(?=\w)/g, ': ')));
   });
 
+  it.each([
+    ['\n    version:1.0', '\n    version: "1.0"'],
+    [
+      '\n    app: web\n  # why\n\n    public:yes # c',
+      '\n    app: web\n  # why\n\n    public: "yes" # c',
+    ],
+    ['\n    version:1.0\n    app: web', '\n    version: "1.0"\n    app: web'],
+    [' {version:1.0}', ' {version: "1.0"}'],
+    [' {app: web}\n  replicas:3', ' {app: web}\n  replicas: 3'],
+  ])('also gets quotes where a label needs them: %j', (wrong, right) => {
+    expect(fixed(service(wrong))).toBe(service(right));
+  });
+
+  it('gets one where matchLabels is missing too, but a half-typed member gets no mark', () => {
+    const budget = (selector: string): string =>
+      `apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec:\n  selector: ${selector}\n`;
+    expect(fixed(budget('{app:web}'))).toBe(budget('{app: web}'));
+    expectFix(budget('{app: web}'), budget('{matchLabels: {app: web}}'));
+    expect(problems(budget('{matchL}'))).toEqual([]);
+  });
+
   it.each([' app:web', '\n    http://web', '\n    app=web', '\n    "app:web"', ' {app}'])(
     'has no fix in %j',
     (selector) => expect(fixed(service(selector))).toBeUndefined(),
