@@ -111,7 +111,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(SERVICE, selector('{public: yes}', '{public: "yes"}')),
   },
   'read-as-other': {
-    effect: 'The cluster does not get the label that you wrote.',
+    effect: 'The cluster does not get the label or selector that you wrote.',
     example: lines(SERVICE, markedSelector('{on: web}')),
   },
   'unsupported-field': {

@@ -47,7 +47,7 @@ export const DIAGNOSTICS = {
   },
   'read-as-other': {
     severity: 'warning',
-    about: 'an unquoted value that YAML converts, such as 0755',
+    about: 'an unquoted value that YAML converts, such as 0755 or !canary',
   },
   'unsupported-field': {
     severity: 'error',

@@ -106,7 +106,7 @@ export interface Query {
   readonly changesTarget?: true;
   /** Why a run of the file stops before it: the line of an earlier query ends with such a command. */
   readonly stopReason?: string;
-  /** The warnings about flags such as `--as`, without which the query may read something else. */
+  /** The warnings about unknown fields and flags such as `--as`, without which the query may read something else. */
   readonly warnings?: readonly string[];
 }
 

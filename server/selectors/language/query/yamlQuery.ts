@@ -4,7 +4,14 @@ import { FILTERS, OWN_FILTERS } from '#common/text/listFilters';
 import { nearest } from '#common/input/nearest';
 import { cellText } from '#common/text/escape';
 import type { Span } from '#engine/kube/selectors/index';
-import { diagnostic, type Diagnostic, type CodeAction, changeFixes, spanFix } from '../diagnostics';
+import {
+  diagnostic,
+  type Diagnostic,
+  type CodeAction,
+  changeFixes,
+  spanFix,
+  withReason,
+} from '../diagnostics';
 import { encodeText } from '#common/sourceText/encodeText';
 import {
   unmappedText,
@@ -17,6 +24,7 @@ import { columnOf } from '#common/sourceText/lines';
 import { splitLineAt } from '../yaml/editYaml';
 import { mapScalarText } from '../yaml/scalarText';
 import { explainSyntaxError } from '../yaml/syntaxErrors';
+import { acceptCommasInTags, findUnknownTag } from '../yaml/unknownTag';
 import { Anchors } from '../yaml/yamlTree';
 import { MATCH_CHOICES, BOOLEAN_CHOICES } from './choices';
 import type { SemanticToken } from './model';
@@ -195,6 +203,8 @@ class FieldParser {
   }
 
   read(contents: ParsedNode | null): void {
+    acceptCommasInTags(this.source, this.document);
+
     // Later errors mostly follow from the first.
     for (const error of this.document.errors.slice(0, 1)) {
       const { message, span } = explainSyntaxError(this.source, this.document, error);
@@ -239,7 +249,9 @@ class FieldParser {
     const fixes = changeFixes(names, (text) => [{ span, text }]);
     const hint = names[0] === undefined ? '' : ` Did you mean ${names[0]}?`;
     const message = `Unknown field "${cellText(name)}": it has no effect.${hint}`;
-    this.diagnostics.push(diagnostic('no-effect', message, span, fixes));
+    this.diagnostics.push(
+      withReason('unknownField', diagnostic('no-effect', message, span, fixes)),
+    );
   }
 
   /** Merges one level only, and ignores nested merges. */
@@ -281,6 +293,13 @@ class FieldParser {
 
     if (!isScalar(node)) {
       this.diagnostics.push(this.notScalar(field, span));
+      return undefined;
+    }
+
+    const tag = findUnknownTag(this.source, node);
+    if (tag !== undefined) {
+      const message = `Quote this value: YAML reads ${tag.name} as a tag, and drops it.`;
+      this.diagnostics.push(diagnostic('query', message, tag.span, tag.fixes));
       return undefined;
     }
 

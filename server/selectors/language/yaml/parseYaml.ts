@@ -9,6 +9,7 @@ import {
   type SyntaxFault,
 } from './syntaxErrors';
 import { maskTemplates, maskWithinScalars, type MaskedText } from './templates';
+import { acceptCommasInTags } from './unknownTag';
 import { YamlTree } from './yamlTree';
 
 export type ParseFailure = 'too deep' | 'too large';
@@ -70,6 +71,7 @@ function composeDocuments(
     prettyErrors: false,
   });
   const documents = [...composer.compose(parseTokens(text, checkpoint))] as Document.Parsed[];
+  for (const each of documents) acceptCommasInTags(text, each);
 
   // A masked template on the first line of a block text looks like a long empty line.
   for (const each of templates.length > 0 ? documents : []) {

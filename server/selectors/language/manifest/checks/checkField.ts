@@ -5,6 +5,7 @@ import type { SelectorInfo, SelectorRequirement } from '../../model';
 import { contradictionText, DUPLICATE } from '../../selectors/checkSelector';
 import { findContradictions, findDuplicates } from '../../selectors/contradictions';
 import { removeListItem } from '../../yaml/editYaml';
+import { findUnknownTag } from '../../yaml/unknownTag';
 import {
   scalarValue,
   type YamlTree,
@@ -169,6 +170,7 @@ export class FieldChecker {
       target: selectorTarget(this.tree, this.object, field),
       emptyMeaning: emptyMeaning(field),
       isOfAnnotations: rule.form === 'annotationText',
+      tag: findUnknownTag(this.tree.text, value.node),
     };
     checkTextSelector(this.collector, text, place, this.fields);
   }

@@ -16,6 +16,8 @@ import { pastedTextDiagnostics } from '../../shell/pastedText';
 import { parseScript } from '../../shell/script';
 import { literalWord, type ShellWord } from '#common/shell/words';
 import { type MappedText, documentSpan } from '#common/sourceText/mappedText';
+import { findUnknownTag, type UnknownTag } from '../../yaml/unknownTag';
+import { contains } from '#common/sourceText/span';
 import { scalarValue, nodeSpan, type YamlTree } from '../../yaml/yamlTree';
 import type { DiagnosticCollector } from '../diagnosticCollector';
 import { SCRIPT_TOO_DEEP, SCRIPT_TOO_LONG, SELECTOR_TOO_LONG } from '../limits';
@@ -98,8 +100,8 @@ function visitMap(tree: YamlTree, map: YAMLMap, visitors: (value: unknown) => Vi
         target: beside.read().target,
         emptyMeaning: 'unknown',
       } as const;
-      for (const text of stringsIn(tree, value)) {
-        visitors(value).visit({ ...place, text, mayBeProse: true });
+      for (const found of stringsIn(tree, value)) {
+        visitors(value).visit({ ...place, ...found, mayBeProse: true });
       }
     } else if (SHELL_KEY.test(name)) visitShell(tree, beside, { name, value }, visitors(value));
     return isMap(value) || isSeq(value) ? [value] : [];
@@ -158,12 +160,14 @@ function untemplatedStringIn(tree: YamlTree, node: unknown): string | undefined 
   return isOpen ? undefined : text;
 }
 
-/** A scalar, or each of a list of scalars. */
-function stringsIn(tree: YamlTree, value: unknown): MappedText[] {
+/** A scalar, or each of a list of scalars. Skips one that another program computes, as with `!Ref name`. */
+function stringsIn(tree: YamlTree, value: unknown): Pick<TextSelector, 'text' | 'tag'>[] {
   const nodes = isSeq(value) ? value.items : [value];
   return nodes.flatMap((node) => {
     const isText = isScalar(node) && scalarValue(node)?.as === 'string';
-    return isText ? (tree.mappedText(node) ?? []) : [];
+    const text = isText ? tree.mappedText(node) : undefined;
+    const tag = findUnknownTag(tree.text, node);
+    return text === undefined || tag?.isFunction ? [] : { text, tag };
   });
 }
 
@@ -179,11 +183,15 @@ function visitShell(
   const words = wordsOf(tree, value.items);
   const before = wordsOf(tree, beside.takeCommand(name, value));
 
+  const tags = value.items.flatMap((item) => findUnknownTag(tree.text, item) ?? []);
+
   // The command's own words were already visited.
   const start = words[0]?.text.toDocument({ start: 0, end: 0 }).start ?? 0;
   for (const found of commandSelectors([...before, ...words])) {
     if (found.isCertain && found.anchor.start >= start && !tree.overlapsTemplate(found.anchor)) {
-      visitors.visit(locateSelector(found));
+      const at = documentSpan(found.text).start;
+      const tag = tags.find(({ span, isFunction }) => !isFunction && contains(span, at));
+      visitors.visit({ ...locateSelector(found), tag });
     }
   }
 
@@ -293,6 +301,8 @@ export interface TextSelectorPlace {
   readonly mayBeProse?: boolean;
   /** The selector matches annotations, so it cannot be used in a list. */
   readonly isOfAnnotations?: boolean;
+  /** YAML has taken this tag from the selector's start. */
+  readonly tag?: UnknownTag | undefined;
 }
 
 /** Longer ones were written by no person, and would have a site for each of their parts. */
@@ -306,6 +316,11 @@ export function checkTextSelector(
 ): void {
   const { text } = mapped;
   const span = documentSpan(mapped);
+  if (field.tag !== undefined) {
+    reportTag(collector, field.tag, field);
+    return;
+  }
+
   if (collector.tree.isTemplated(text, span)) return;
 
   if (text.length > MAX_SELECTOR_LENGTH) {
@@ -331,6 +346,22 @@ export function checkTextSelector(
     isComplete: checked.alternatives !== undefined,
     emptyMeaning: field.emptyMeaning,
   });
+}
+
+/** Reports a negation that YAML drops, and says what the program selects without it. */
+function reportTag(
+  collector: DiagnosticCollector,
+  { span, name, value, fixes }: UnknownTag,
+  { anchor, target, emptyMeaning, isOfAnnotations }: TextSelectorPlace,
+): void {
+  const selectsAll = emptyMeaning === 'all' ? ', which selects everything' : '';
+  const effect = value === '' ? `gets an empty selector${selectsAll}` : `selects by ${value}`;
+  const message = `Quote this selector: YAML reads ${name} as a tag, so the program ${effect}.`;
+  collector.add(span, 'read-as-other', message, fixes);
+  if (isOfAnnotations === true) return;
+
+  const unread = { requirements: [], alternatives: undefined, isComplete: false };
+  collector.addSelector({ form: 'text', span, anchor, target, emptyMeaning, ...unread });
 }
 
 /** `app in web`, which lacks its parentheses; a caption begins with a capital. */

@@ -55,6 +55,15 @@ describe('a query in YAML', () => {
     expect(open(text, {}, true).queries()[0]?.form).toBe('yaml');
   });
 
+  it.each([
+    ['resource: pods\nlabelselector: app=web', true],
+    ['GET /api/v1/pods?labelselector=app', false],
+  ])('gives a run the warning about the unknown field of %j', (text, isYaml) => {
+    expect(open(text, {}, isYaml).queries()[0]?.warnings).toEqual([
+      expect.stringMatching(/"labelselector": it has no effect. Did you mean labelSelector/),
+    ]);
+  });
+
   it('reads one query per document, with its name and line', () => {
     const text =
       '# all\nname: a\nresource: pods\nlimit: 5\n---\n\n---\nresource: pods\nlimit: 5\ncontinue: "{{a.continue}}"\n';
