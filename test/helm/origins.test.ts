@@ -109,7 +109,7 @@ describeHelm('the origin of a label', (helm) => {
 
   it('names the label that a term in the values should have', async () => {
     const { message } = await lint(spreadBy('{ matchLabels: { app: ovne } }'));
-    expect(message).toContain('The Pod has app=oven.');
+    expect(message).toContain('the Pod has app=oven instead of app=ovne.');
   });
 
   const IN_TEMPLATES = ['deployment.yaml:6', 'deployment.yaml:11', 'service.yaml:6'];

@@ -15,6 +15,8 @@ import {
 } from '#selectors/language/diagnostics';
 import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { unbuilt } from '#selectors/language/kustomize/builtObject';
+import { compareSpreads, type ComparedSpread } from '#selectors/language/kustomize/builtSpreads';
 import { touchesKey } from '#selectors/language/kustomize/overlays';
 import { CONTROLLER_LABEL } from '#selectors/language/manifest/summaries/roles';
 import { isTarget, type ObjectSelection } from '#selectors/language/manifest/summaries/summary';
@@ -165,6 +167,25 @@ function compareWritten(
   );
   const end = endOfChecks(checked);
   const hasUnreadBuild = buildFolders.some((each) => !index.overlays.byFolder.has(each));
+  const mayBePatched = buildFolders.length > 0 || index.overlays.isPatch(path);
+  const spreads = builds?.isInBuild(path)
+    ? builds.spreadsIn(path)
+    : index.entriesOf(path).flatMap((entry) => compareSpreads(unbuilt(entry)));
+  const spreadsByStart = groupBy(spreads, ({ start }) => start);
+  const compareInFiles = (selector: SelectorInfo, selection?: ObjectSelection): Outcome => {
+    if (selector.emptyMeaning === 'spread') {
+      const compared = selector.requirements.flatMap(
+        ({ span }) => spreadsByStart.get(span.start) ?? [],
+      );
+      if (compared.length === 0 && !index.overlays.isPatch(path)) return 'formOnly';
+      return spreadOutcome(compared) ?? (summary?.templatedSelectors ? 'template' : 'overlay');
+    }
+
+    // No build follows a Job's selector, and the Pods of others do not count for it.
+    if (selector.isOfWorkload && !selection && mayBePatched) return 'overlay';
+    return searchFiles(search, selector, selection);
+  };
+
   const outcomeOf = (selector: SelectorInfo): Outcome => {
     if (selector.anchor.start >= end) return 'tooMany';
 
@@ -181,7 +202,7 @@ function compareWritten(
       return 'overlay';
     }
 
-    const outcome = built ? BUILT_OUTCOMES[built] : searchFiles(search, selector, selection);
+    const outcome = built ? BUILT_OUTCOMES[built] : compareInFiles(selector, selection);
 
     // An edit that we cannot tie to one file, such as a Flux patch, may change the label.
     const isPatchedLater = selector.requirements.some(({ key }) =>
@@ -190,7 +211,6 @@ function compareWritten(
     if (outcome === 'matched' && isPatchedLater) return 'overlay';
     if (built) return outcome;
 
-    const mayBePatched = buildFolders.length > 0 || index.overlays.isPatch(path);
     const isUnsure =
       outcome === 'matched' ? hasUnreadBuild : outcome === 'unmatched' && mayBePatched;
     return isUnsure ? 'overlay' : outcome;
@@ -215,6 +235,12 @@ function compareWritten(
   const isHidden = ({ outcome }: Compared): boolean =>
     outcome === 'unmatched' && !cluster && index.overlays.hasUnreadParts(path);
   return [...written, ...made].map((it) => (isHidden(it) ? { ...it, outcome: 'overlay' } : it));
+}
+
+/** A spread constraint matches only if its own Pods meet all of it. Undefined if we could not compare them. */
+function spreadOutcome(compared: readonly ComparedSpread[]): Outcome | undefined {
+  if (compared.some(({ isMet }) => isMet === false)) return 'unmatched';
+  return compared.length > 0 && compared.every(({ isMet }) => isMet) ? 'matched' : undefined;
 }
 
 /**

@@ -29,7 +29,7 @@ export interface LabelSelectorObject {
   readonly matchExpressions: readonly LabelSelectorExpression[];
 }
 
-const textOperators: ReadonlyMap<string, Operator> = new Map<string, Operator>([
+export const textOperators: ReadonlyMap<string, Operator> = new Map<string, Operator>([
   ['In', 'in'],
   ['NotIn', 'notin'],
   ['Exists', 'exists'],

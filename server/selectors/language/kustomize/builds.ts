@@ -33,6 +33,7 @@ import {
   type BuiltObject,
   type FinalObject,
 } from './builtObject';
+import { compareSpreads, type ComparedSpread } from './builtSpreads';
 import { checkObjects, type Verdict } from './checkObjects';
 import { buildTitle } from './kustomization';
 import { editReader } from './editReader';
@@ -74,6 +75,7 @@ interface Mark extends Diagnostic {
 
 interface CheckedBuild {
   readonly verdicts: readonly Verdict[];
+  readonly spreads: readonly ComparedSpread[];
   /** By the file that wrote the label. */
   readonly marks: ReadonlyMap<string, readonly Mark[]>;
   /** By the anchor of a selector, and by the position of a deleted object. */
@@ -175,10 +177,17 @@ export class Builds {
 
   /** The verdicts of each build on the file's monitors and workloads, or on the kustomization itself. */
   verdictsOn(path: string): Verdict[] {
-    const hasMonitor = this.index.entriesOf(path).some(({ object }) => object.monitoring);
-    const mayHaveAny = hasMonitor || this.index.get('nodes').size > 0 || this.mayWriteLabels(path);
+    const isJudged = this.index
+      .entriesOf(path)
+      .some(({ object }) => object.monitoring ?? object.spreads);
+    const mayHaveAny = isJudged || this.index.get('nodes').size > 0 || this.mayWriteLabels(path);
     const builds = mayHaveAny ? this.buildsOf(path) : [];
     return builds.flatMap(({ verdicts }) => verdicts.filter((it) => it.path === path));
+  }
+
+  /** How the requirements of the file's spread constraints fare in each build. */
+  spreadsIn(path: string): ComparedSpread[] {
+    return this.buildsOf(path).flatMap(({ spreads }) => spreads.filter((it) => it.path === path));
   }
 
   /** The worst that a build does to the selector with this anchor. Undefined if the files show it. */
@@ -316,8 +325,16 @@ export class Builds {
     const outcomes = new Map<object, Outcome>();
     const marks = new Map<string, Mark[]>();
     const verdicts = checkObjects(all, top, this.index);
+    const spreads = all.flatMap(compareSpreads);
+
+    // Flux or Argo CD may still patch the build.
+    for (const { path, found } of this.index.overlays.hasGitOpsPatches ? [] : spreads) {
+      if (found) verdicts.push({ path, top, found: [found] });
+    }
+
+    const checked = { outcomes, marks, verdicts, spreads };
     const lacksObjects = all.some(isPastLimit);
-    if (keepsAllMatches(all)) return { outcomes, marks, verdicts, isTooLarge: lacksObjects };
+    if (keepsAllMatches(all)) return { ...checked, isTooLarge: lacksObjects };
 
     const objects = finalObjects(all);
     const build = new BuildIndex(objects, top);
@@ -351,7 +368,7 @@ export class Builds {
       );
     }
 
-    return { marks, outcomes, verdicts, isTooLarge: lacksObjects || build.isCutShort };
+    return { ...checked, isTooLarge: lacksObjects || build.isCutShort };
   }
 
   /** False if Flux or Argo CD may repair the selector, or if it is marked in its own file. */

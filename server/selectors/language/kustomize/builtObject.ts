@@ -29,6 +29,8 @@ export interface PlacedStep<T = FieldEdit | AddedLabel> {
   readonly file: string;
   /** Higher for the later steps of a build. */
   readonly order: number;
+  /** We cannot tell whether the patch's target selects the object. */
+  readonly mayMiss?: boolean;
 }
 
 export interface BuiltObject {
@@ -73,7 +75,7 @@ export function afterSteps(
       if (step.path.length === 0 && text === undefined) return { ...built, isDeleted: true };
 
       if (ID_FIELDS.some((field) => overlaps(step.path, field))) id = { ...id, isUnsure: true };
-      steps.push({ step: { ...step, text }, file, order });
+      steps.push({ step: { ...step, text }, file, order, mayMiss: reach !== Reach.certain });
     }
   }
 

@@ -98,7 +98,10 @@ export function parseKustomization(text: string, folder: string): Kustomization 
 
     const edits = parseEdits(patch.text, target).map((edit) => {
       const span = edit.span && patch.toDocument(edit.span);
-      return { ...edit, span, ...(span && tree.overlapsTemplate(span) && { text: null }) };
+      const spreads = edit.spreads
+        ?.map((it) => ({ ...it, span: patch.toDocument(it.span) }))
+        .filter((it) => !tree.overlapsTemplate(it.span));
+      return { ...edit, span, spreads, ...(span && tree.overlapsTemplate(span) && { text: null }) };
     });
     return [...edits, ...renames];
   };

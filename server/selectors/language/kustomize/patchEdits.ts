@@ -3,7 +3,9 @@ import { isCollection, isMap, isSeq } from 'yaml';
 import {
   labelKeyErrors,
   labelValueErrors,
+  textOperators,
   validateLabelExpression,
+  type LabelSelectorExpression,
   type Span,
 } from '#engine/kube/selectors/index';
 import type { SelectorRequirement } from '../model';
@@ -38,6 +40,8 @@ export interface FieldEdit {
   readonly isJsonPatch?: boolean;
   /** Where it is written. */
   readonly span?: Span | undefined;
+  /** The requirements that it writes into the selectors of spread constraints. */
+  readonly spreads?: readonly SelectorRequirement[] | undefined;
 }
 
 /** A patch or replacement in a file of its own. */
@@ -122,7 +126,8 @@ function fieldEdits(
   const mayBeInvalid = !isValid(tree, at, path);
   const isOpen = at && (isCollection(at.node) || tree.isTemplated(stringValue(at) ?? '', at.span));
   const text = mayBeInvalid || isOpen ? null : stringValue(at);
-  const edit = { target, path, mayBeInvalid, text, span };
+  const spreads = at && path.includes(SPREADS) ? spreadRequirements(tree, at, path) : [];
+  const edit = { target, path, mayBeInvalid, text, span, ...(spreads.length > 0 && { spreads }) };
   const isLabelMap = /^(?:labels|matchLabels|\w*[sS]elector)$/.test(path.at(-1) ?? '');
   if (!at || !isMap(at.node) || !isLabelMap || mayBeInvalid) return [edit];
 
@@ -131,6 +136,54 @@ function fieldEdits(
     fieldEdits(tree, target, [[...path, String(it.key.value)], it]),
   );
   return [{ ...edit, text: undefined }, ...parts];
+}
+
+const SPREADS = 'topologySpreadConstraints';
+
+/** The known requirements in what a patch writes to a spread constraint, or to their list. */
+function spreadRequirements(
+  tree: YamlTree,
+  value: YamlValue,
+  path: FieldPath,
+): SelectorRequirement[] {
+  return mergedFields(tree, value, true, path).flatMap(([steps, at]): SelectorRequirement[] => {
+    if (at === undefined) return [];
+
+    if (steps.at(-1) === 'matchExpressions') {
+      return tree
+        .items(at)
+        .flatMap((item) => knownRequirement(tree, expressionAt(tree, item), item.span));
+    }
+
+    const [key = '', text = '?'] = [steps.at(-1), stringValue(at)];
+    if (steps.at(-2) !== 'matchLabels') return [];
+
+    const span = { start: at.isEditable ? at.region.start : at.span.start, end: at.span.end };
+    const label = knownRequirement(tree, { key, operator: 'In', values: [text] }, span);
+    return label.map((it) => ({ ...it, operator: '=' }));
+  });
+}
+
+/** The requirement of an expression. None if it is invalid or templated. */
+function knownRequirement(
+  tree: YamlTree,
+  expression: LabelSelectorExpression,
+  span: Span,
+): SelectorRequirement[] {
+  const [key, values] = [expression.key, expression.values ?? []];
+  const operator = textOperators.get(expression.operator);
+  const isKnown =
+    validateLabelExpression(expression, '').length === 0 && !tree.isTemplated(values.join(), span);
+  return operator && isKnown ? [{ kind: 'label', key, operator, values, span }] : [];
+}
+
+/** Reads an item of `matchExpressions`. A value that is no string becomes an invalid one. */
+function expressionAt(tree: YamlTree, item: YamlValue): LabelSelectorExpression {
+  const [key = '', operator = ''] = ['key', 'operator'].map((it) =>
+    stringValue(tree.field(item, it)),
+  );
+  const values = tree.itemsAt(item, 'values').map((it) => stringValue(it) ?? '?');
+  return { key, operator, values };
 }
 
 function jsonPatchEdits(tree: YamlTree, item: YamlValue, target: PatchTarget): FieldEdit[] {
@@ -201,11 +254,7 @@ function isValid(tree: YamlTree, at: YamlValue | undefined, path: FieldPath): bo
     return text !== undefined && labelKeyErrors(name).length + labelValueErrors(text).length === 0;
   }
 
-  return tree.items(at).every((item) => {
-    const [key = '', operator = ''] = ['key', 'operator'].map((it) =>
-      stringValue(tree.field(item, it)),
-    );
-    const values = tree.itemsAt(item, 'values').map((it) => stringValue(it) ?? '?');
-    return validateLabelExpression({ key, operator, values }, '').length === 0;
-  });
+  return tree
+    .items(at)
+    .every((item) => validateLabelExpression(expressionAt(tree, item), '').length === 0);
 }

@@ -1,5 +1,10 @@
 /** Checks that spread constraints and Pod affinity select Pods: the own ones, or any at all. */
+import { cellText } from '#common/text/escape';
+import { labelSelectorOf } from '#engine/kube/selectors/index';
 import { diagnostic } from '../../diagnostics';
+import type { SelectorRequirement } from '../../model';
+import { misspelledLabel } from '../../selectors/typos';
+import type { PodLabels } from '../summaries/summary';
 import { CONTROLLER_LABEL } from '../summaries/roles';
 import { findUnmetRequirements, parseTemplate } from './checkTemplateLabels';
 import type { DiagnosticCollector } from '../diagnosticCollector';
@@ -35,13 +40,20 @@ export function checkSpread(
   if (missed === undefined) return;
 
   const { key, span: anchor, typo, isOmission } = missed;
-  const own = template.read.labels.find(
-    (it) => it.key === (typo?.part === 'key' ? typo.meant : key),
-  );
-  const has = own ? ` The Pod has ${own.key}=${own.value}.` : '';
-  const message = `This constraint counts only other Pods, so it does not spread this one.${has}`;
+  const labels = new Map(template.read.labels.map((it) => [it.key, it.value]));
+  const message = describeSpreadMiss(missed, labels);
   const found = diagnostic('selects-no-pod', message, typo?.span ?? anchor, typo?.fixes);
   collector.push({ ...found, anchor, ...(isOmission && { omission: { label: key } }) });
+}
+
+/** Says what a spread constraint asks for, and what its own Pods have instead. */
+export function describeSpreadMiss(asked: SelectorRequirement, labels: PodLabels): string {
+  const wanted = labelSelectorOf([asked]).toString();
+  const [key] = misspelledLabel(asked, { labels }) ?? [asked.key];
+  const has = labels.has(key) ? `${key}=${labels.get(key)} instead of` : 'no label';
+  return cellText(
+    `This spread constraint counts only other Pods, so it does not spread its own: the Pod has ${has} ${wanted}.`,
+  );
 }
 
 /**

@@ -46,6 +46,7 @@ export function summarizeObject(
   const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
   const isNeeded = role !== 'other' || scales || gitOps || selections.length > 0;
   const monitoring = summarizeMonitoring(tree, value, kind, selectors);
+  const spreads = selectors.flatMap((it) => (it.emptyMeaning === 'spread' ? it.requirements : []));
   const isNode = object.resource === 'nodes';
   const nodes = role === 'pods' ? requiredNodes(tree, value, kind, selectors) : [];
   if (!isNeeded && !monitoring && !isNode && kind !== WORKLOAD_ENTRY) return undefined;
@@ -70,6 +71,7 @@ export function summarizeObject(
     isConditional: tree.overlapsTemplate({ start: 0, end: value.span.start }),
     selections,
     ...(outerPeers.length > 0 && { outerPeers }),
+    ...(spreads.length > 0 && { spreads }),
     ...(affinities.length > 0 && { affinities }),
     ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
     ...(scales && { scales }),

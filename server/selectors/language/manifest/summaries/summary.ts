@@ -193,6 +193,8 @@ export interface DocumentObject {
   readonly selectorGap?: Span;
   /** A workload's terms of required Pod affinity. Only a cluster shows whether they lose their match. */
   readonly affinities?: readonly ObjectSelection[];
+  /** The requirements of its spread constraints, which its own Pods must meet. */
+  readonly spreads?: readonly SelectorRequirement[];
   /** The whole object, if it has an empty selector. Others lack it, so that typing leaves their summary equal. */
   readonly extent?: Span;
   /** The key of its labels, or else of its kind or selector. */

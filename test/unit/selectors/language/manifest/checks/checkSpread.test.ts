@@ -18,6 +18,17 @@ describe('a spread constraint', () => {
     expect(marks(template)).toEqual([['selects-no-pod', 'app: api']]);
   });
 
+  it.each([
+    ['app: api', 'app=web instead of app=api'],
+    ['apq: web', 'app=web instead of apq=web'],
+    ['tier: db', 'no label tier=db'],
+  ])('says what the Pod has in place of %s', (label, has) => {
+    const [[, , message] = []] = found(pod(spread(`{matchLabels: {${label}}}`)));
+    expect(message).toBe(
+      `This spread constraint counts only other Pods, so it does not spread its own: the Pod has ${has}.`,
+    );
+  });
+
   it.each(['indent 4 | trim', 'nindent 4'])('is checked below a template with %s', (pipe) => {
     const below = (line: string): string =>
       pod('').replace(
