@@ -37,7 +37,7 @@ function keyAfterPage(kvs: RecordedReply['reply']['kvs']): Uint8Array | undefine
 /**
  * Yields a range in pages of `start.limit` keys at first. They double up to 10,000 keys, unless
  * `customSize` sizes them. Reads each page only when the consumer asks for it, at the first page's
- * revision. If a page exceeds the byte budget, retries with half the keys and keeps later pages that
+ * revision. If a page exceeds the byte budget, retries with fewer keys and keeps later pages that
  * small. The API server has no such budget.
  */
 export async function* pagedChunks(
