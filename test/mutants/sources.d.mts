@@ -1,0 +1,4 @@
+export function newConditions(
+  root: string,
+  commit: string,
+): { file: string; line: number; text: string }[];
