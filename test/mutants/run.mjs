@@ -2,7 +2,7 @@
 // does not notice. test/README.md describes the options.
 import { basename, dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import { root } from '../../scripts/setup.mjs';
+import { ensureBuilt, root } from '../../scripts/setup.mjs';
 import { FLOORS } from '../coverage/floors.mjs';
 import { startStopwatch, totalLine } from '../support/runner/stopwatch.mjs';
 import { draw } from './conditions.mjs';
@@ -125,6 +125,9 @@ async function tryConditions(conditions) {
 }
 
 const stopwatch = startStopwatch();
+
+// Some tests start the built demo or worker.
+await ensureBuilt();
 const progress = openProgress();
 const conditions = chooseConditions();
 const tests = await openQuickTests(conditions, filters);
