@@ -45,7 +45,7 @@ function complete(client: Client, field: SelectorField, marked: string) {
 const typo = query({ labelSelector: 'app=ngnix' });
 
 describe('completion', () => {
-  it('replaces the word at the cursor with a stored value, and counts its objects', async () => {
+  it('replaces only the text before the cursor with a stored value, and counts its objects', async () => {
     const { client } = await connected();
     const [first] = await complete(client, 'labelSelector', 'app=ngi|x,tier');
     expect(first).toEqual({
@@ -53,7 +53,7 @@ describe('completion', () => {
       detail: '6 of 600 Pods',
       text: 'nginx',
       start: 4,
-      end: 8,
+      end: 7,
     });
     const [key] = await complete(client, 'labelSelector', 'app=nginx,tie|');
     expect(key).toMatchObject({ text: 'tier', start: 10, end: 13 });
@@ -112,12 +112,6 @@ describe('completion', () => {
       expect(await preselected(marked), marked).toBeUndefined();
     }
     expect(await preselected('status.phas|', 'fieldSelector')).toBeUndefined();
-  });
-
-  it('replaces nothing behind the cursor', async () => {
-    const { client } = await connected();
-    const [first] = await complete(client, 'labelSelector', 'app=ngi|tier=web');
-    expect(first).toMatchObject({ text: 'nginx', start: 'app='.length, end: 'app=ngi'.length });
   });
 
   it('says that the items come from a sample', async () => {
