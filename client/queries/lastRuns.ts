@@ -25,6 +25,8 @@ interface KeptRun {
   readonly run: LastRun;
 }
 
+type QueryKeys = readonly (string | undefined)[];
+
 /** Runs kept of all files together; the oldest go first. */
 export const MAX_RUNS = 2000;
 
@@ -33,14 +35,15 @@ export class LastRuns {
   /** Fires with the URI of the file that changed. */
   readonly changed = new Emitter<string>();
   private readonly runs = new Map<string, KeptRun>();
+  private readonly keys = new WeakMap<EditorQueryFile, QueryKeys>();
 
-  put({ file, index }: ChosenQuery, run: LastRun): void {
-    const key = keysOf(file)[index];
-    if (key !== undefined) this.keep({ uri: file.uri, key, run });
+  put(query: ChosenQuery, run: LastRun): void {
+    const key = this.keyAt(query);
+    if (key !== undefined) this.keep({ uri: query.file.uri, key, run });
   }
 
-  of({ file, index }: ChosenQuery): LastRun | undefined {
-    return this.runs.get(`${keysOf(file)[index]} ${file.uri}`)?.run;
+  of(query: ChosenQuery): LastRun | undefined {
+    return this.runs.get(`${this.keyAt(query)} ${query.file.uri}`)?.run;
   }
 
   /** Whether anything of this file was run. */
@@ -58,6 +61,12 @@ export class LastRuns {
     }
   }
 
+  private keyAt({ file, index }: ChosenQuery): string | undefined {
+    const keys = this.keys.get(file) ?? keysOf(file);
+    this.keys.set(file, keys);
+    return keys[index];
+  }
+
   private keep(kept: KeptRun): void {
     const id = `${kept.key} ${kept.uri}`;
     this.runs.delete(id);
@@ -68,21 +77,13 @@ export class LastRuns {
   }
 }
 
-type QueryKeys = readonly (string | undefined)[];
-
-const knownKeys = new WeakMap<EditorQueryFile, QueryKeys>();
-
 /**
  * Identifies each query of a file, wherever it stands. A page's key includes that of the page before
  * it, so editing one drops the runs of all later ones. A query with errors has none.
  */
 function keysOf(file: EditorQueryFile): QueryKeys {
-  const known = knownKeys.get(file);
-  if (known !== undefined) return known;
-
   const keys: (string | undefined)[] = [];
   for (const { request } of file.queries) keys.push(request ? keyOf(request, keys) : undefined);
-  knownKeys.set(file, keys);
   return keys;
 }
 

@@ -91,8 +91,8 @@ it.each([
 
   const [box] = window.showInputBox.mock.calls[0] ?? [];
   expect(box?.value).toBe(own ?? '');
-  const refusedTexts = ['', 'a', ' a-1 ', 'a,b', 'a/b'].filter((text) =>
-    box?.validateInput?.(text),
+  const refusedTexts = ['', 'a', ' a-1 ', 'a,b', 'a/b'].filter(
+    (text) => box?.validateInput?.(text) !== undefined,
   );
   expect(refusedTexts).toEqual(['a,b', 'a/b']);
 });
