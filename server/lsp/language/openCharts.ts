@@ -2,7 +2,7 @@
  * Checks the Helm charts that have an open file, or that the user has asked for, after a pause in
  * typing and with unsaved edits.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isBelow, localPath, withParents } from '#common/files/localPath';
 import { atOrigins } from '#selectors/helm/atOrigins';
@@ -16,6 +16,7 @@ import {
 import type { IndexedPath } from '#selectors/language/across/checkAcross';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { forAnyRelease } from '#selectors/language/across/places';
+import { cached } from '#selectors/language/cached';
 import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 import type { Settings } from '#protocol/settings';
 import type { DocumentWorker, HeldDocument, After } from './documentWorker';
@@ -55,8 +56,8 @@ export class OpenCharts {
   /** All open files, by path. */
   private readonly files = new Map<string, { document: HeldDocument; chart: string | undefined }>();
   private readonly charts = new Map<string, OpenChart>();
-  /** For each way to render a chart, the labels and selectors that it gave at first. */
-  private readonly firstRendered = new Map<string, FormerLabels>();
+  /** By way to render, and then by chart: the labels and selectors that it gave at first. */
+  private readonly firstRendered = new Map<string, Map<string, FormerLabels>>();
   /** One chart at a time. */
   private queue = Promise.resolve();
   /** By path, the templates of the charts whose release is known. Replaced after each render. */
@@ -117,11 +118,25 @@ export class OpenCharts {
 
   /** Checks a chart now, and after each later change. Undefined if the settings turn Helm off. */
   async keep(chart: string, signal: AbortSignal): Promise<CheckedChart | undefined> {
-    const open = this.charts.get(chart) ?? {};
-    open.isKept = true;
-    this.charts.set(chart, open);
+    const open = this.kept(chart);
     await this.enqueue(chart, open, signal);
     return open.result;
+  }
+
+  /** Call it for each Chart.yaml that is read. Once charts are kept, so is one that is renamed or added. */
+  found(chartFile: string): void {
+    const keepsCharts = [...this.charts.values()].some(({ isKept }) => isKept);
+    const chart = keepsCharts ? chartToRender(chartFile) : undefined;
+    if (chart === undefined) return;
+
+    this.kept(chart);
+    this.refresh([chartFile]);
+  }
+
+  private kept(chart: string): OpenChart {
+    const open = cached(this.charts, chart, (): OpenChart => ({}));
+    open.isKept = true;
+    return open;
   }
 
   /** The latest result for a file. Several charts may use it, so one with findings comes first. */
@@ -136,6 +151,11 @@ export class OpenCharts {
   templateOf(document: HeldDocument): CheckedTemplate | undefined {
     const template = this.renderedAt(localPath(document.uri) ?? '');
     return template?.text === document.getText() ? template : undefined;
+  }
+
+  /** By path, all rendered templates of the chart that a file belongs to. */
+  templatesWith(path: string): CheckedChart['templates'] | undefined {
+    return this.charts.get(this.files.get(path)?.chart ?? '')?.result?.templates;
   }
 
   /** Why the chart of a template was not checked. */
@@ -222,7 +242,7 @@ export class OpenCharts {
     const { env } = process;
     const release = setup?.release;
     const request = { helm, env, chart, root, unsaved, values, release, analyze, signal };
-    const withFormerLabels = this.withFormerLabels.bind(this);
+    const withFormerLabels = this.withFormerLabels.bind(this, chart);
     const checked = await checkRelease({ ...request, withFormerLabels });
     const mayMove = (from: string, to: string): boolean =>
       (this.files.has(to) || this.parts.settings()['diagnostics.closedFiles']) &&
@@ -231,14 +251,19 @@ export class OpenCharts {
   }
 
   /** Adds the labels that the objects had in the first render with this key. */
-  private withFormerLabels(key: string, summaries: RenderSummaries): RenderSummaries {
-    const isFirst = !this.firstRendered.has(key);
-    const former = this.firstRendered.get(key) ?? new FormerLabels('chart');
-    this.firstRendered.set(key, former);
+  private withFormerLabels(
+    chart: string,
+    key: string,
+    summaries: RenderSummaries,
+  ): RenderSummaries {
+    const byChart = cached(this.firstRendered, key, () => new Map<string, FormerLabels>());
+    const known = byChart.get(chart) ?? beforeRename(byChart, summaries);
+    const former = known ?? new FormerLabels('chart');
+    byChart.set(chart, former);
 
     for (const [path, summary] of summaries) {
+      if (summary && !known) former.rememberStart(path, summary);
       if (summary) former.remember(path, summary);
-      if (summary && isFirst) former.rememberStart(path, summary);
     }
 
     return new Map([...summaries].map(([path, each]) => [path, each && former.addTo(path, each)]));
@@ -250,6 +275,17 @@ export class OpenCharts {
     if (analysis === undefined) throw new Error('its output is too large or nested too deeply');
     return analysis;
   }
+}
+
+/** What is remembered of a chart that is gone, and whose templates printed these objects. */
+function beforeRename(
+  byChart: ReadonlyMap<string, FormerLabels>,
+  summaries: RenderSummaries,
+): FormerLabels | undefined {
+  const gone = [...byChart].filter(([chart]) => !existsSync(join(chart, 'Chart.yaml')));
+  return gone
+    .map(([, former]) => former)
+    .find((former) => [...summaries].some(([path, each]) => each && former.formerPath(path, each)));
 }
 
 /** Indexes a chart's rendered labels for completion, in a form that is right for every release. */

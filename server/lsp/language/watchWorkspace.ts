@@ -1,4 +1,5 @@
 /** Keeps what is known of the workspace's files up to date: definitions and the index of objects. */
+import { basename } from 'node:path';
 import { WatchKind, type Connection, type Event } from 'vscode-languageserver/node';
 import { hasManifestExtension } from '#common/files/manifestFiles';
 import { isProjectFile } from '#selectors/checks/project/projectFile';
@@ -51,6 +52,7 @@ export async function watchWorkspace(
     urgent: () => objects.urgent(),
     parse: async (text) => (await worker.requestOnce('definitions', 'definitions:', text)) ?? [],
     summarize: async (path, text) => {
+      if (basename(path) === 'Chart.yaml') charts.found(path);
       const isWanted =
         mayHaveSummary(path, text) || mayHaveFindings(path, text) || isProjectFile(path);
       const analysis = isWanted ? await worker.requestOnce('analyze', path, text) : undefined;

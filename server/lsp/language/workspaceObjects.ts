@@ -10,12 +10,21 @@ import { isKustomization } from '#selectors/language/manifest/fields/kubeObject'
 import { Builds } from '#selectors/language/kustomize/builds';
 import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import type { SelectorInfo } from '#selectors/language/model';
+import type { Editor } from '../editor';
 import { FormerLabels } from './formerLabels';
 import { neededFirst, wordsOf, type FileTest } from './neededFirst';
 import type { WorkspaceVerdicts } from '#selectors/language/documentAnalysis';
 
 /** Stands for a document that is not a file, such as an untitled one or one side of a diff. */
 export const NO_PATH = '/';
+
+/** The folders from which a hover names files, if its document has no folder of its own. */
+export async function foldersToNameFrom(
+  path: string,
+  editor: Pick<Editor, 'folders'> | undefined,
+): Promise<string[] | undefined> {
+  return path === NO_PATH ? editor?.folders() : undefined;
+}
 
 export class WorkspaceObjects {
   readonly readers = new Readers();
@@ -47,9 +56,9 @@ export class WorkspaceObjects {
     if (isKustomization(path)) this.kustomize = new KustomizeContext();
     this.index.touchPatch(path);
     if (summary === undefined) this.index.touchUnindexed(path);
-    if (summary) this.firstRead.remember(path, summary);
     const isFirstSearch = this.served !== undefined;
     if (summary && isFirstSearch) this.firstRead.rememberStart(path, summary);
+    if (summary) this.firstRead.remember(path, summary);
 
     // An open document's text takes precedence over its saved file.
     const current = this.open.has(path) ? this.index.summaryOf(path) : summary;

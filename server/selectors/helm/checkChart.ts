@@ -403,7 +403,11 @@ class ChartCheck {
       withFormerLabels: (summaries) => {
         // Another release, values file or switch gives other labels without any edit.
         const { chart, release, values: given = [] } = this.request;
-        const key = JSON.stringify([chart, release, given.map(({ name }) => name), file]);
+        const key = JSON.stringify([
+          release,
+          given.map(({ name }) => name.replace(chart, '')),
+          file,
+        ]);
         return this.request.withFormerLabels?.(key, summaries) ?? summaries;
       },
     });

@@ -227,6 +227,54 @@ describe('an edit updates the marks of another file', () => {
   });
 });
 
+describe('a Service whose Deployment got a new name and label', () => {
+  const MARKED = ['front.yaml'];
+
+  async function afterEdit(more: Record<string, string> = {}): Promise<EditorSession> {
+    const front = service({ name: 'front' }, { app: 'orders' });
+    const editor = await start({ 'front.yaml': front, 'a/x/app.yaml': pods('orders'), ...more });
+    editor.write('a/x/app.yaml', pods('ledger'));
+    await editor.settle();
+    expect([...editor.marks.keys()]).toEqual(MARKED);
+    return editor;
+  }
+
+  test.each([
+    ['file', ['a/x/app.yaml', 'a/x/ledger.yaml']],
+    ['file, back and forth', ['a/x/app.yaml', 'b.yaml', 'a/x/app.yaml', 'c.yaml']],
+    ['folder', ['a', 'b']],
+  ])('keeps its mark after a rename of the %s', async (_, names) => {
+    const editor = await afterEdit();
+    for (const [i, name] of names.slice(1).entries()) {
+      editor.rename(names[i]!, name);
+      await editor.settle();
+      expect([...editor.marks.keys()]).toEqual(MARKED);
+    }
+  });
+
+  const namedIn = ({ marks }: EditorSession) => marks.get('front.yaml')?.[0]?.message;
+
+  test('names the same one of two equal Deployments after their folder is renamed', async () => {
+    const editor = await afterEdit({
+      'a/a/app.yaml': pods('ledger'),
+      'a/z/app.yaml': pods('ledger'),
+    });
+    editor.rename('a', 'b');
+    await editor.settle();
+    expect(namedIn(editor)).toContain(join('b', 'x', 'app.yaml'));
+  });
+
+  test('takes neither a copy nor another new file for the Deployment', async () => {
+    const editor = await afterEdit();
+    editor.write('copy.yaml', pods('ledger'));
+    await editor.settle();
+    editor.remove('a');
+    editor.write('other.yaml', pods('mail'));
+    await editor.settle();
+    expect(editor.marks.size).toBe(0);
+  });
+});
+
 describe('a file that the search skips clears a mark', () => {
   const patch = (path: string): string => `- {op: add, path: ${path}, value: orders}`;
   const files = {
