@@ -1,6 +1,6 @@
 /** The language server checks the charts that have an open file. */
-import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { chmodSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
@@ -9,6 +9,7 @@ import type {
   CodeLens,
   CompletionList,
   Diagnostic,
+  Location,
   LocationLink,
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
@@ -320,6 +321,72 @@ spec:
     expect(await code.ask<LocationLink[]>('definition', SERVICE, IN_SELECTOR)).toMatchObject([
       { targetUri: code.uriOf('templates/deployment.yaml'), targetRange: { start: { line: 10 } } },
     ]);
+  });
+
+  it('finds the selectors that use a label, from its line, a helper or a selector', async () => {
+    const PODS = 'templates/deployment.yaml';
+    const labels = `${LABELS}\n        tier: hot\n        team: bakers`;
+    const code = await start(
+      ovenWith({
+        [PODS]: deployment({ labels }),
+        [SERVICE]: service(`${LABELS}\n        tier: hot`),
+        'templates/other.yaml': service('tier: cold', '-cold'),
+      }),
+    );
+    for (const name of [PODS, SERVICE, 'templates/_helpers.tpl']) await code.open(name);
+    await code.hover().toMatch(/Selects Deployment/);
+    const references = async (name: string, line: number, character = 10): Promise<string[]> => {
+      const position = { line: line - 1, character };
+      const found = await code.ask<Location[]>('references', name, { position });
+      return found.map(({ uri, range }) => `${basename(uri)}:${range.start.line + 1}`);
+    };
+
+    const ofHelper = ['deployment.yaml:6', 'service.yaml:6'];
+    expect(await references(PODS, 12)).toEqual(ofHelper);
+    expect(await references(PODS, 13)).toEqual(['service.yaml:8']);
+    expect(await references(PODS, 14)).toEqual([]);
+    expect(await references(PODS, 4)).toEqual([]);
+    expect(await references('templates/_helpers.tpl', 3, 1)).toEqual(ofHelper);
+    expect(await references(SERVICE, 8)).toEqual(['deployment.yaml:11', 'service.yaml:8']);
+    const hover = await code.ask('hover', PODS, { position: { line: 12, character: 10 } });
+    expect(JSON.stringify(hover)).toContain('Selected with this label by Service release');
+  });
+
+  it('keeps the marks of a checked chart whose folder is renamed', async () => {
+    const PODS = 'templates/deployment.yaml';
+    const pods = (app: string): string =>
+      deployment({ suffix: `-${app}`, selector: `app: ${app}`, labels: `app: ${app}` });
+    const root = ovenWith({ [PODS]: pods('pantry'), [SERVICE]: service('app: pantry', '-front') });
+    const code = await start(root);
+    await code.client.request('etcdList/checkWorkspace', null);
+    writeFileSync(join(root, 'oven', PODS), pods('quince'));
+    await code.changedOnDisk(PODS);
+    await expect.poll(code.problems).toEqual([`oven/${SERVICE} selects-no-pod`]);
+
+    renameSync(join(root, 'oven'), join(root, 'stove'));
+    await code.changedOnDisk('../stove');
+    await code.changedOnDisk('../oven');
+    await expect.poll(code.problems).toEqual([`stove/${SERVICE} selects-no-pod`]);
+  });
+
+  it("marks a monitor's missing port at its line, also if a value fills it in", async () => {
+    const MONITOR = 'templates/monitor.yaml';
+    const monitor = `apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: { name: oven }
+spec:
+  selector: { matchLabels: { app: oven } }
+  endpoints:
+    - port: http
+    - port: htpp
+    - port: {{ .Values.port }}
+`;
+    const labelled = service().replace('spec:', '  labels: { app: oven }\nspec:');
+    const code = await start(
+      ovenWith({ [MONITOR]: monitor, [SERVICE]: labelled, 'values.yaml': 'port: metrics' }),
+    );
+    await code.open(MONITOR);
+    await code.marks(MONITOR).toEqual(['8 selects-no-service', '9 selects-no-service']);
   });
 
   it("completes the chart's labels for any release, and not those of other folders", async () => {

@@ -32,6 +32,11 @@ const pod = (app: string): string =>
 
 const LABELS = { start: { line: 4, character: 2 }, end: { line: 4, character: 8 } };
 
+const plainHover = (hover: HoverText | null): string | undefined =>
+  hover?.contents.value.replace(/&#(\d+);/g, (_, code: string) =>
+    String.fromCharCode(Number(code)),
+  );
+
 async function editor(files: Record<string, string>, root = '') {
   const folder = tempFolder(files, 'work space-');
   const client = await server.start({ initialize: false });
@@ -488,11 +493,7 @@ describe('a label', () => {
         (await code.ask<Location[]>('references', name, at(character))).map(
           ({ uri, range }) => `${uri.slice(code.uriOf('').length + 1)}:${range.start.line + 1}`,
         ),
-      hover: async (character: number) =>
-        (await code.ask<HoverText | null>('hover', name, at(character)))?.contents.value.replace(
-          /&#(\d+);/g,
-          (_, code: string) => String.fromCharCode(Number(code)),
-        ),
+      hover: async (character: number) => plainHover(await code.ask('hover', name, at(character))),
     };
   }
 
@@ -556,21 +557,70 @@ describe('a label', () => {
   });
 });
 
-it.each(['untitled:Untitled-1', 'git:/shop/cart.yaml?HEAD'])(
-  'denies no match in the hovers of %s, which is no file of the workspace',
-  async (uri) => {
-    const { client, ask } = await editor({ 'pod.yaml': pod('cart'), 'service.yaml': SERVICE });
+describe("a Service's hover agrees with the check of the workspace", () => {
+  const SELECTS = 'Selects Pod cart (pod.yaml:5).';
+  const BREAKS = `But it breaks when Kustomize builds ${join('..', 'prod', 'kustomization.yaml')}.`;
+  const patched = (patch: string): string =>
+    `patches:\n- patch: |\n${patch.replace(/^(?=.)/gm, '    ')}`;
+
+  it.each([
+    ['changes nothing', 'cart', 'namePrefix: a-', SELECTS],
+    ['changes the label', 'cart', 'labels: [{pairs: {app: till}}]', `${SELECTS}\n\n${BREAKS}`],
+    ['deletes the Pod', 'cart', patched(`${pod('cart')}$patch: delete`), `${SELECTS}\n\n${BREAKS}`],
+    ['sets the label', 'till', patched(pod('cart')), 'Matches once it is built.'],
+  ])('if its overlay %s', async (_, app, change, expected) => {
+    const { client, open, ask } = await editor({
+      'base/pod.yaml': pod(app),
+      'base/service.yaml': SERVICE,
+      'base/kustomization.yaml': 'resources: [pod.yaml, service.yaml]',
+      'prod/kustomization.yaml': `resources: [../base]\n${change}\n`,
+    });
+    await open('base/service.yaml', SERVICE);
+    const { gaps } = await client.request('etcdList/checkWorkspace', null);
+    const position = { line: 4, character: 14 };
+    expect(plainHover(await ask('hover', 'base/service.yaml', { position }))).toBe(expected);
+    expect(gaps).toHaveLength(expected.includes(BREAKS) ? 1 : 0);
+  });
+
+  it('if a template hides the labels', async () => {
+    const { client, open, ask } = await editor({ 'pod.yaml': pod('"{{ .app }}"') });
+    await open('service.yaml', SERVICE);
     await client.request('etcdList/checkWorkspace', null);
-    const hover = async (text: string, character: number): Promise<string | undefined> => {
+    const position = { line: 4, character: 14 };
+    expect(plainHover(await ask('hover', 'service.yaml', { position }))).toMatch(
+      /Not checked, since its labels, .* are templated or invalid\.$/,
+    );
+  });
+});
+
+it.each(['untitled:Untitled-1', 'git:/shop/cart.yaml?HEAD'])(
+  'leads to the workspace from %s, which is none of its files',
+  async (uri) => {
+    const files = { 'shop/pod.yaml': pod('cart'), 'shop/service.yaml': SERVICE };
+    const { client, ask, uriOf } = await editor(files);
+    await client.request('etcdList/checkWorkspace', null);
+    const askIn = async <T>(method: string, text: string): Promise<T> => {
       const textDocument = { uri, languageId: 'yaml', version: 1, text };
       await client.notify('textDocument/didOpen', { textDocument });
-      const params = { textDocument, position: { line: 4, character } };
-      const found = await ask<HoverText | null>('hover', '', params);
+      const found = await ask<T>(method, '', {
+        textDocument,
+        position: { line: 4, character: 14 },
+      });
       await client.notify('textDocument/didClose', { textDocument });
-      return found?.contents.value;
+      return found;
     };
-    expect(await hover(SERVICE, 14)).toMatch(/^(?!.*Found no).*cart/s);
-    expect(await hover(pod('cart'), 12)).toMatch(/^Selected with this label by Service cart/);
+    const hover = async (text: string) => plainHover(await askIn('hover', text));
+    expect(await hover(SERVICE)).toBe(`Selects Pod cart (${join('shop', 'pod.yaml')}:5).`);
+    expect(await hover(SERVICE.replace('app: cart', 'run: mail'))).not.toContain('Found no');
+    expect(await hover(pod('cart'))).toBe(
+      `Selected with this label by Service cart (${join('shop', 'service.yaml')}:5).`,
+    );
+    expect(await askIn('definition', SERVICE)).toMatchObject([
+      { targetUri: uriOf('shop/pod.yaml') },
+    ]);
+    expect(await askIn('references', SERVICE)).toMatchObject(
+      Object.keys(files).map((name) => ({ uri: uriOf(name) })),
+    );
   },
 );
 

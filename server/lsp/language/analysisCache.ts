@@ -1,6 +1,6 @@
 /** The analyses of open documents, one for each version. */
 import { isStoredObjectUri } from '#protocol/messages/storedObject';
-import { checkFile } from '#selectors/checks/checkFile';
+import { checkFile, type Known } from '#selectors/checks/checkFile';
 import type { ClusterView } from '#selectors/checks/cluster/clusterView';
 import type { CheckedTemplate } from '#selectors/helm/model';
 import type { IndexedPath } from '#selectors/language/across/checkAcross';
@@ -107,6 +107,16 @@ export class AnalysisCache {
     const matchedInCluster = cluster?.selectors.flatMap((it) => (it.isMatched ? it.start : []));
     const analysis = { ...checked, matchedInCluster };
     return this.cluster ? withCountedSelectors(analysis, place, this.cluster) : analysis;
+  }
+
+  /** What is known of the other files at a place. */
+  knownAt(place: IndexedPath): Known {
+    return this.objects.knownAt(place);
+  }
+
+  /** The indexes to search from a place, without a chart's. */
+  placesFrom(place: IndexedPath): IndexedPath[] {
+    return this.objects.placesFrom(place);
   }
 
   /** Where the document is in the index, once it is analyzed. */

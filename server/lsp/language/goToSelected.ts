@@ -5,7 +5,7 @@ import { LocationLink, Range, type Location, type Position } from 'vscode-langua
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '#common/files/localPath';
 import { type Span, contains } from '#common/sourceText/span';
-import { findSelected } from '#selectors/language/across/checkAcross';
+import { findSelectedFrom } from '#selectors/language/across/checkAcross';
 import { isKustomization } from '#selectors/language/manifest/fields/kubeObject';
 import { isTarget } from '#selectors/language/manifest/summaries/summary';
 import type { RelatedPlace } from '#selectors/language/diagnostics';
@@ -42,8 +42,7 @@ export async function goToSelected(
   await readWorkspace();
   if (document.version !== version) return [];
 
-  const [place] = await analyses.placesOf(document);
-  const entries = place ? findSelected(place, selector) : [];
+  const { entries = [] } = findSelectedFrom(await analyses.placesOf(document), selector) ?? {};
   return linksTo(entries.map(placeOfEntry), document, selector.span);
 }
 

@@ -8,7 +8,11 @@ import { LineIndex } from '#common/sourceText/lines';
 import { contains, type Span } from '#common/sourceText/span';
 import type { LabelUses } from '#selectors/language/kustomize/buildIndex';
 import type { Builds } from '#selectors/language/kustomize/builds';
-import { findSelected, type IndexedPath } from '#selectors/language/across/checkAcross';
+import {
+  findSelected,
+  findSelectedFrom,
+  type IndexedPath,
+} from '#selectors/language/across/checkAcross';
 import { placeOfEntry, titleOf } from '#selectors/language/across/places';
 import { isMet } from '#selectors/language/across/search';
 import type { RelatedPlace } from '#selectors/language/diagnostics';
@@ -17,14 +21,18 @@ import type { ObjectSummary } from '#selectors/language/manifest/summaries/summa
 import type { SelectorInfo } from '#selectors/language/model';
 import { placesText } from '#selectors/language/stored/selectorHover';
 import type { HoverText } from '#protocol/model';
+import type { Editor } from '../editor';
 import type { AnalysisCache } from './analysisCache';
+import { referencesInChart, usersOfRenderedLabel } from './chartReferences';
 import type { AnalyzedFile } from './closedProblems';
 import { locationOf } from './goToSelected';
 import { hoverAt } from './queryFeatures';
+import { foldersToNameFrom } from './workspaceObjects';
 
 export interface ReferenceParts {
   readonly analyses: AnalysisCache;
   readonly builds: Builds;
+  readonly editor?: Pick<Editor, 'folders'>;
   readonly saved: ReadonlyMap<string, AnalyzedFile>;
   readonly documents: { all(): TextDocument[] };
   readonly readWorkspace: () => Promise<void>;
@@ -50,7 +58,8 @@ export async function labelReferences(
   const places =
     written?.places ??
     (await (label ? referencesTo(parts, label) : entryReferences(parts, document, position)));
-  return places.map((place) => locationOf(place, document.uri));
+  const rendered = referencesInChart(parts.analyses.charts, document, document.offsetAt(position));
+  return preferRendered(rendered, places).map((place) => locationOf(place, document.uri));
 }
 
 export async function hoverLabel(
@@ -69,7 +78,9 @@ export async function hoverLabel(
 
   if (label === undefined) return null;
 
-  const found = await referencesTo(parts, label);
+  const { charts } = parts.analyses;
+  const rendered = usersOfRenderedLabel(charts, document, document.offsetAt(position));
+  const found = preferRendered(rendered, await referencesTo(parts, label));
 
   // Templates hide their selectors, and we may not know what a patch changes.
   const isPartial = document.getText().includes('{{') || label.index.overlays.isPatch(label.path);
@@ -78,11 +89,21 @@ export async function hoverLabel(
   const none = 'Found no selector that selects this object with this label.';
   const { offset } = label.object;
   const span = { start: offset + label.span.start, end: offset + label.span.end };
-  return hoverAt(document, span, usersText(found, label.path) ?? none);
+  const folders = await foldersToNameFrom(label.path, parts.editor);
+  return hoverAt(document, span, usersText(found, label.path, folders) ?? none);
 }
 
-function usersText(places: readonly RelatedPlace[], from: string): string | undefined {
-  return places[0] && `Selected with this label by ${placesText(places, from)}.`;
+function usersText(...[places, ...from]: Parameters<typeof placesText>): string | undefined {
+  return places[0] && `Selected with this label by ${placesText(places, ...from)}.`;
+}
+
+/** Adds what the text of other files shows to what Helm has rendered. */
+function preferRendered(
+  rendered: RelatedPlace[],
+  written: readonly RelatedPlace[],
+): RelatedPlace[] {
+  const paths = new Set(rendered.map(({ path }) => path));
+  return [...rendered, ...written.filter(({ path }) => !paths.has(path))];
 }
 
 /** A label that a kustomization or a patch writes to other objects. The document must be analyzed. */
@@ -112,14 +133,19 @@ async function entryReferences(
   const key = selector?.requirements.find(isAt)?.key;
   if (selector === undefined || key === undefined) return [];
 
-  const found = findSelected(place, selector).flatMap((entry) => {
+  const selected = findSelectedFrom(parts.analyses.placesFrom(place), selector);
+  if (selected === undefined) return [];
+
+  const { index, entries } = selected;
+  const targetFiles = await filesIn(parts, { ...place, index });
+  const found = entries.flatMap((entry) => {
     const { object, path } = entry;
     if (!object.labels.has(key)) return [];
 
-    const label = { index: place.index, path, object, key };
+    const label = { index, path, object, key };
     return [
-      { ...placeOfEntry(entry), ...labelRange(files, label) },
-      ...referencesAmong(files, label),
+      { ...placeOfEntry(entry), ...labelRange(targetFiles, label) },
+      ...referencesAmong(targetFiles, label),
     ];
   });
   return [

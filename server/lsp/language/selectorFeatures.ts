@@ -4,12 +4,8 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '#common/files/localPath';
 import type { Span } from '#common/sourceText/span';
 import { duration, timeText } from '#common/text/time';
-import { findSelected } from '#selectors/language/across/checkAcross';
-import { isKustomization } from '#selectors/language/manifest/fields/kubeObject';
-import { isTarget } from '#selectors/language/manifest/summaries/summary';
 import {
   isPlainSelector,
-  selectsText,
   selectorLensTitle,
   requirementInlayHint,
   selectorHover,
@@ -29,16 +25,12 @@ import { touches } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf, hoverAt } from './queryFeatures';
 import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
-import { NO_PATH } from './workspaceObjects';
-import { placeOfEntry } from '#selectors/language/across/places';
+import { selectedInWorkspace, type WorkspaceParts } from './selectedInWorkspace';
 
-export interface SelectorParts {
+export interface SelectorParts extends WorkspaceParts {
   readonly worker: DocumentWorker;
-  readonly analyses: AnalysisCache;
   readonly stored: StoredLabels;
   readonly counts: MatchCounts;
-  /** False if reading the workspace takes too long for a hover. */
-  readonly isWorkspaceRead?: () => Promise<boolean>;
 }
 
 /** Longest time that a hover waits for etcd, or for the workspace. */
@@ -159,35 +151,6 @@ async function countedSelectorAt(
 
   const all = await selectorsOf(parts, document);
   return all.find(({ anchor }) => anchor.start === found.anchor.start) ?? found;
-}
-
-/**
- * Says for a hover which objects of the workspace a selector matches. Undefined if the workspace
- * cannot tell, or if a diagnostic says that the selector misses.
- */
-async function selectedInWorkspace(
-  { analyses, isWorkspaceRead }: SelectorParts,
-  document: TextDocument,
-  selector: SelectorInfo,
-): Promise<{ readonly text: string; readonly isMatch: boolean } | undefined> {
-  const { isComplete, target, form } = selector;
-  const isIndexed = isTarget(target.resource) || isKustomization(document.uri);
-  if (!isComplete || !isIndexed || !(await isWorkspaceRead?.())) return undefined;
-
-  const result = await analyses.get(document);
-  const place = analyses.placeOf(document.uri);
-  if (!result.answered || place === undefined) return undefined;
-  if (isMissExplained(selector, result.value.diagnostics)) return undefined;
-
-  const selected = findSelected(place, selector).map(placeOfEntry);
-  if (selected.length > 0) return { text: selectsText(selected, place.path), isMatch: true };
-
-  // An untitled document or a Git version is not compared with the workspace.
-  if (place.path === NO_PATH) return undefined;
-
-  // A query or a command is meant for a cluster.
-  if (form === 'text' || selector.requirements.length === 0) return undefined;
-  return { text: 'Found no match in the workspace.', isMatch: false };
 }
 
 /** The lens that says why a template, or a part of it, was not checked. */

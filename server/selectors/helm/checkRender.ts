@@ -31,7 +31,7 @@ import { blockOf, type Output } from './output';
 import { helperKeys, labelTemplates, writtenSelector } from './selectorLines';
 import type { Template } from './template';
 import { isMet } from '#selectors/language/across/search';
-import { forAnyNamespace, placeOfEntry } from '#selectors/language/across/places';
+import { forAnyNamespace, placeOfEntry, titleOf } from '#selectors/language/across/places';
 import { runRules } from '#selectors/language/across/runRules';
 
 export interface Render {
@@ -108,7 +108,9 @@ export class RenderChecker {
         const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
         const isCompared = isTarget(selector.target.resource) && labels !== undefined;
         const selected = isCompared ? entries.map(placeOfEntry) : undefined;
-        return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
+        const span = blockOf(output.template.text, anchor);
+        const keys = selector.requirements.map(({ key }) => key);
+        return { anchor, span, labels, keys, owner: owner && titleOf(owner), selected, switches };
       });
 
     // The template's note covers what could not be read, but not where the comparisons stopped.
@@ -189,10 +191,10 @@ export class RenderChecker {
 
   /** Whether a missing dependency may bring the Pods that a selector misses, or the value that it lacks. */
   private isForDependency(found: Diagnostic, output: Output, alone: DocumentAnalysis): boolean {
-    const { code, span } = found;
+    const { code, span, anchor = span } = found;
     const { text } = output.template;
     const { start, end } = blockOf(text, output.nearestKey(span.start));
-    const selector = narrowestAt(alone.selectors, span.start);
+    const selector = narrowestAt(alone.selectors, anchor.start);
     const labels = selector?.requirements.flatMap(({ values }) => values).join() ?? '';
     return this.render.missing.some((name) =>
       ruleOf(code).misses
@@ -269,8 +271,12 @@ export class RenderChecker {
   }
 
   private placed(found: Diagnostic, output: Output, { selectors }: DocumentAnalysis): Finding {
-    const within = narrowestAt(selectors, found.span.start)?.anchor ?? found.anchor ?? found.span;
-    const anchor = output.nearestKey(within.start);
+    const selector = narrowestAt(selectors, found.span.start);
+    const anchor = output.nearestKey((selector?.anchor ?? found.anchor ?? found.span).start);
+
+    // A monitor's port or namespace keeps its own line, also if a value fills it in.
+    const isBesideSelector = !selector && found.code === 'selects-no-service';
+    const key = isBesideSelector ? output.nearestKey(found.span.start) : anchor;
     const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
     return {
       ...found,
@@ -278,7 +284,7 @@ export class RenderChecker {
       message: forAnyNamespace(found.message),
       ...(found.advice && { advice: forAnyNamespace(found.advice) }),
       switches: this.render.switchesFor(paths, isError(found)),
-      span: output.literal(found.span) ?? anchor,
+      span: output.literal(found.span) ?? key,
       anchor,
       fixes: found.fixes.flatMap((fix) => literalFix(fix, output)),
     };

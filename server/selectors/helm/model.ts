@@ -50,7 +50,7 @@ export interface ChartRequest {
   readonly release?: Release | undefined;
   /** Analyzes rendered manifests, in a way that the front end can interrupt. */
   readonly analyze: (text: string) => Promise<DocumentAnalysis>;
-  /** Adds the labels that the objects had before an edit. `key` names the chart and how it was rendered. */
+  /** Adds the labels that the objects had before an edit. `key` says how the chart was rendered, in any folder. */
   readonly withFormerLabels?: (key: string, summaries: RenderSummaries) => RenderSummaries;
   readonly signal: AbortSignal;
   readonly limits?: Partial<Omit<typeof CHART_LIMITS, 'renders' | 'retries'>>;
@@ -63,6 +63,10 @@ export interface RenderedSelector {
   readonly span: Span;
   /** As kubectl takes it. Undefined if it is invalid, or partly unknown. */
   readonly labels: string | undefined;
+  /** The keys of the labels that it asks for. */
+  readonly keys: readonly string[];
+  /** Names the object that has it, if the index keeps that kind. */
+  readonly owner: string | undefined;
   /** Undefined if it selects a resource whose labels are not compared, such as Nodes. */
   readonly selected: readonly RelatedPlace[] | undefined;
   /** Such as `metrics.enabled=true`. Empty if it is rendered without any. */

@@ -28,6 +28,19 @@ export const isVersionWarning = ({ code }: Diagnostic): boolean => code === 'ver
 /** Results of "Go to definition". */
 export const MAX_SELECTED = 200;
 
+/** What a selector selects in the first of these places that has a match. */
+export function findSelectedFrom(
+  places: readonly IndexedPath[],
+  selector: SelectorInfo,
+): { readonly index: ObjectIndex; readonly entries: IndexedObject[] } | undefined {
+  for (const place of places) {
+    const entries = findSelected(place, selector);
+    if (entries.length > 0) return { index: place.index, entries };
+  }
+
+  return undefined;
+}
+
 /** What a selector selects: the objects that are applied with its file, or else those anywhere. */
 export function findSelected(
   { index, path }: IndexedPath,

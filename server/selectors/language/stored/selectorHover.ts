@@ -1,5 +1,6 @@
 /** Hover, lens and inlay hints of a selector, with the counts of stored objects. */
 import { dirname, relative } from 'node:path';
+import { isBelow } from '#common/files/localPath';
 import { thousands } from '#common/text/numbers';
 import { upperFirst } from '#common/text/sentences';
 import { findResource } from '#engine/kube/resources/resources';
@@ -112,9 +113,13 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
 const MAX_NAMED = 5;
 
 /** Lists places in Markdown, such as `Service web (../web.yaml:7)`, as seen from the file at `from`. */
-export function placesText(places: readonly RelatedPlace[], from: string): string {
+export function placesText(
+  places: readonly RelatedPlace[],
+  from: string,
+  folders: readonly string[] = [],
+): string {
   const names = places.slice(0, MAX_NAMED).map(({ message, path, start }) => {
-    const file = relative(dirname(from), path);
+    const file = relative(folders.find((each) => isBelow(each, path)) ?? dirname(from), path);
     return escapeMarkdown(`${message} (${path === from ? 'line ' : `${file}:`}${start.line})`);
   });
   const more = places.length - names.length;
@@ -123,8 +128,8 @@ export function placesText(places: readonly RelatedPlace[], from: string): strin
 }
 
 /** Names the selected objects of a workspace or chart. */
-export function selectsText(places: readonly RelatedPlace[], from: string): string {
-  return `Selects ${placesText(places, from)}.`;
+export function selectsText(...named: Parameters<typeof placesText>): string {
+  return `Selects ${placesText(...named)}.`;
 }
 
 /** Whether the selector uses only `=`, `==` and `in`, so that a hover without counts would just repeat it. */

@@ -1,0 +1,123 @@
+/** "Find All References" in a chart: the rendered selectors that use the label at the cursor. */
+import { basename } from 'node:path';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { localPath } from '#common/files/localPath';
+import { LineIndex, lineStart, nextLineStart } from '#common/sourceText/lines';
+import { contains, type Span } from '#common/sourceText/span';
+import { isTemplate } from '#selectors/helm/find';
+import type { CheckedChart, RenderedSelector } from '#selectors/helm/model';
+import { blockOf } from '#selectors/helm/output';
+import type { RelatedPlace } from '#selectors/language/diagnostics';
+import { renderedAt } from './chartFeatures';
+import type { OpenCharts } from './openCharts';
+
+type Templates = CheckedChart['templates'];
+
+interface WrittenKey extends Span {
+  readonly name: string;
+}
+
+/** Templates are no YAML, so keys are found by their colons. An action is matched only to skip it. */
+const KEY_OR_ACTION = /\{\{.*?\}\}|(?<![\w./-])([\w./-]+)["']?:(?=\s)/g;
+
+/** The selectors that use a template's label, or the labels of a helper that it calls there. */
+export function usersOfRenderedLabel(
+  charts: OpenCharts | undefined,
+  document: TextDocument,
+  offset: number,
+): RelatedPlace[] {
+  const path = localPath(document.uri) ?? '';
+  const templates = charts?.templateOf(document) && charts.templatesWith(path);
+  if (templates === undefined) return [];
+
+  const text = document.getText();
+  const labelsOf = ({ start: { line, column } }: RelatedPlace): Span => {
+    const start = document.offsetAt({ line: line - 1, character: column - 1 });
+    return blockOf(text, { start, end: start });
+  };
+
+  return usersOf(templates, ({ selected = [], keys }) => {
+    const blocks = selected.filter((each) => each.path === path).map(labelsOf);
+    const labels = blocks.find((each) => contains(each, offset));
+    return labels && keysAt(text, labels, offset, keys)[0];
+  });
+}
+
+/** Like `usersOfRenderedLabel`, but also from a selector, a helper's definition or a file of values. */
+export function referencesInChart(
+  charts: OpenCharts | undefined,
+  document: TextDocument,
+  offset: number,
+): RelatedPlace[] {
+  const path = localPath(document.uri) ?? '';
+  const templates = charts?.templatesWith(path);
+  if (templates === undefined) return [];
+
+  // Any template may print these lines, so each selector with the key counts.
+  const text = document.getText();
+  if (!isTemplate(path) || basename(path).startsWith('_')) {
+    const key = keyAt(text, offset)?.name;
+    return usersOf(templates, ({ keys }) => keys.find((each) => each === key));
+  }
+
+  const [selector] = renderedAt(charts?.templateOf(document), offset);
+  const used = selector ? keysAt(text, selector.span, offset, selector.keys) : [];
+  if (used.length === 0) return usersOfRenderedLabel(charts, document, offset);
+
+  // The templates of a packed subchart are no files.
+  const objects = (selector?.selected ?? []).filter((each) => templates.has(each.path));
+  const isAmongObjects = ({ path, start }: RelatedPlace): boolean =>
+    objects.some((each) => each.path === path && each.start.line === start.line);
+  const users = usersOf(templates, ({ selected = [], keys }) =>
+    selected.some(isAmongObjects) ? keys.find((each) => used.includes(each)) : undefined,
+  );
+  return [...objects, ...users];
+}
+
+/** Where each selector has the key that `usedKey` returns for it, or else its own key. */
+function usersOf(
+  templates: Templates,
+  usedKey: (selector: RenderedSelector) => string | undefined,
+): RelatedPlace[] {
+  // One line of a template may print several selectors.
+  const places = new Map<string, RelatedPlace>();
+  for (const [path, { text, selectors }] of templates) {
+    for (const selector of selectors) {
+      const key = usedKey(selector);
+      if (key === undefined) continue;
+
+      const span = keysIn(text, selector.span).find(({ name }) => name === key) ?? selector.anchor;
+      const lines = new LineIndex(text);
+      const [start, end] = [lines.positionAt(span.start), lines.positionAt(span.end)];
+      const message = selector.owner ?? 'a selector';
+      places.set(`${path} ${span.start}`, { path, start, end, message });
+    }
+  }
+
+  return [...places.values()];
+}
+
+/** Those of `keys` that the cursor is on, in a block of labels. An action stands for all that the block does not write. */
+function keysAt(text: string, block: Span, offset: number, keys: readonly string[]): string[] {
+  const key = keyAt(text, offset);
+  const isLabel = key !== undefined && key.start > block.start;
+  if (isLabel) return keys.filter((each) => each === key.name);
+  if (!text.slice(lineStart(text, offset), nextLineStart(text, offset)).includes('{{')) return [];
+
+  const written = keysIn(text, block).map(({ name }) => name);
+  return keys.filter((each) => !written.includes(each));
+}
+
+/** The key of the entry at the cursor. */
+function keyAt(text: string, offset: number): WrittenKey | undefined {
+  const line = { start: lineStart(text, offset), end: nextLineStart(text, offset) };
+  return keysIn(text, line).findLast(({ start }) => start <= offset);
+}
+
+function keysIn(text: string, span: Span): WrittenKey[] {
+  const matches = [...text.slice(span.start, span.end).matchAll(KEY_OR_ACTION)];
+  return matches.flatMap(({ 1: name, index }) => {
+    const start = span.start + index;
+    return name === undefined ? [] : { name, start, end: start + name.length };
+  });
+}
