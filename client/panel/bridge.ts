@@ -43,7 +43,7 @@ type Params<M extends keyof PanelRequests> = PanelRequests[M]['params'];
 /** What only VS Code can do. */
 export interface Workbench {
   /** `text` is null if the page has copied it already. */
-  copy(text: string | null, what: string): Promise<void>;
+  copy(text: string | null, what: string, difference?: string): Promise<void>;
   /** Answers whether a file was chosen and written. */
   save(params: Params<'export'>): Promise<boolean>;
   /** Appends the query to a query file that the user chooses. */
@@ -277,8 +277,8 @@ export class Bridge {
       decodeToken: ask('etcdList/decodeToken'),
       encodeToken: ask('etcdList/encodeToken'),
       compare: (params) => workbench.compare(params).then(nothing),
-      copy: ({ text, what, written = false }) =>
-        workbench.copy(written ? null : text, what).then(nothing),
+      copy: ({ text, what, difference, written = false }) =>
+        workbench.copy(written ? null : text, what, difference).then(nothing),
       export: async (params) => ({ saved: await workbench.save(params) }),
       saveQuery: ({ text }) => workbench.saveQuery(text).then(nothing),
       showLog: () => {

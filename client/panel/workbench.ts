@@ -4,7 +4,7 @@ import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/messages/panel';
 import type { LargeReads } from '../common/largeReads';
 import { confirmed, openSetting } from '../common/notices';
-import { showDone } from '../common/statusMessage';
+import { showCopied } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import { openSection } from '../language/ruleLink';
 import type { HistoryView } from '../objects/historyView';
@@ -28,9 +28,9 @@ export function createWorkbench(
   largeReads: LargeReads,
 ): Workbench {
   return {
-    copy: async (text, what) => {
+    copy: async (text, what, difference) => {
       if (text !== null) await env.clipboard.writeText(text);
-      showDone(`Copied ${what}`);
+      showCopied(what, difference);
     },
     save: ({ format, text, suggestedName }) => saveFile(suggestedName, text, filters[format]),
     saveQuery,

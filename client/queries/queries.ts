@@ -1,6 +1,7 @@
 /** Commands for query files. */
 import { CancellationTokenSource, window, workspace } from 'vscode';
 import { takeHandle } from '#protocol/messages/handle';
+import { formDifference } from '#protocol/queries/copyForms';
 import type { RunInFile } from '#protocol/queries/queryToExplain';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
@@ -68,8 +69,9 @@ export class Queries {
       now: Date.now,
     });
     const renames = workspace.onDidRenameFiles(({ files }) => {
-      for (const { oldUri, newUri } of files)
-        {this.runs.rename(oldUri.toString(), newUri.toString());}
+      for (const { oldUri, newUri } of files) {
+        this.runs.rename(oldUri.toString(), newUri.toString());
+      }
     });
     this.subscriptions = [this.runner, lenses, lenses.register(), documents, marks, renames];
   }
@@ -137,7 +139,8 @@ export class Queries {
     // These commands address the open connection.
     if (chosen === 'etcdctl' || chosen === 'etcdList') this.contexts.require(one.request, handle);
     const text = await copyText(this.setup.lsp, query, one.request, chosen, handle);
-    await copyToClipboard(text, `query as ${copyForms[chosen]}`);
+    const difference = formDifference(chosen, query, one.request.follow);
+    await copyToClipboard(text, `query as ${copyForms[chosen]}`, difference);
   }
 
   dispose(): void {

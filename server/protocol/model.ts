@@ -297,9 +297,15 @@ export interface ListEvent {
         /** The ends of the pages whose totals these replaced before they were sent. */
         readonly earlierPages?: readonly PageEnd[];
       }
+    | ({ readonly kind: 'notice'; readonly text: string } & NoticeLife);
+}
 
-    // A note of progress says what the list is reading, so it ends with the list.
-    | { readonly kind: 'notice'; readonly text: string; readonly isProgress?: true };
+/** Set for a notice that ends before its run is replaced. */
+export interface NoticeLife {
+  /** It says what the list is reading, so it ends with the list. */
+  readonly isProgress?: true;
+  /** It says that the rows are of several revisions, so it ends when a watch lists them again. */
+  readonly mixesRevisions?: true;
 }
 
 /** The token of a page, and the rows of its list up to there. */
@@ -381,6 +387,8 @@ export const OpenObjectParams = record({
   field: v.exactOptional(text(8192)),
   /** Return only the `ObjectSummary`, which takes one read. */
   summaryOnly: v.exactOptional(flag),
+  /** For a CronJob, list its Jobs to link to their Pods: at this revision, or the latest if empty. */
+  jobsAt: v.exactOptional(text(20)),
   /** Fail if the revision is compacted, rather than return the latest state. */
   needsRevision: v.exactOptional(flag),
 });
@@ -388,8 +396,10 @@ export type OpenObjectParams = TypeOf<typeof OpenObjectParams>;
 
 /** A query to run, or a sentence that says why there is nothing to list. */
 export type Link =
-  /** `filter` is the text for Filter, if the query alone returns too much. */
-  { readonly query: ListQuery; readonly filter?: string } | { readonly whyNot: string };
+  | { readonly query: ListQuery }
+  | { readonly whyNot: string }
+  /** A CronJob's Pods, until the object is opened with `jobsAt`. */
+  | { readonly needsJobs: true };
 
 /** Has only the links that fit the object's kind. */
 export type ObjectLinks = Readonly<Partial<Record<LinkName, Link>>>;

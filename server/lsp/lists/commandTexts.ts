@@ -1,11 +1,12 @@
 /** Writes a query as kubectl, API path, etcdctl and etcd-list commands, and for a query file. */
 import { prefixEnd, utf8Lossy, utf8Strict } from '#common/cluster/bytes';
 import { keepSlashes, programWord, untrustedShellWord } from '#common/shell/shellWord';
-import { findOtherFilter, findOwnFilter, SERVER_FILTERS } from '#common/text/listFilters';
+import { findOwnFilter, SERVER_FILTERS } from '#common/text/listFilters';
 import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import { keyPrefixOf } from '#engine/lists/prepare';
 import { filterArgs, readingFlags } from '#engine/lists/request';
 import type { ListQuery, QueryCommands } from '#protocol/model';
+import { needsRaw } from '#protocol/queries/copyForms';
 import { selectionText } from '#protocol/wording/queryText';
 import { StoreError } from '#engine/store/errors';
 import type { ListOptions } from '#engine/store/interfaces';
@@ -118,12 +119,6 @@ function buildApiPath(query: ListQuery, target: ListTarget): string {
   );
   return `${base}${scope}/${resource}${pairs.length > 0 ? `?${pairs.join('&')}` : ''}`;
 }
-
-/** `kubectl get` has no flags for a version, token or shard. */
-const needsRaw = (query: ListQuery): boolean =>
-  query.resourceVersion !== '' ||
-  query.continueToken !== '' ||
-  findOtherFilter(query) !== undefined;
 
 /** kubectl reads an etcd or a backup through `serve`. On its own, it would read its default cluster. */
 function kubectlCommand(parts: CommandParts, rawPath?: string): string {

@@ -27,6 +27,7 @@ import type {
   Measure,
   ObjectLinks,
   ObjectSummary,
+  OpenObjectParams,
   QueryCommands,
   ResourceEntry,
   StoredView,
@@ -136,7 +137,10 @@ export interface PanelRequests {
     result: null;
   };
   /** Reads the object of a row, and returns the queries that it leads to. */
-  links: { params: PanelRequests['openObject']['params']; result: ObjectLinks };
+  links: {
+    params: PanelRequests['openObject']['params'] & Pick<OpenObjectParams, 'jobsAt'>;
+    result: ObjectLinks;
+  };
   summary: { params: PanelRequests['openObject']['params']; result: ObjectSummary };
   showRecovery: PanelRequests['openObject'];
   showHistory: { params: WithHandle<HistorySubject>; result: null };
@@ -146,6 +150,8 @@ export interface PanelRequests {
     params: {
       readonly text: string;
       readonly what: string;
+      /** How a copied command differs from the screen. */
+      readonly difference?: string;
       /** The page has written it already. */
       readonly written?: boolean;
     };

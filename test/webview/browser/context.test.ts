@@ -247,7 +247,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await firstPage(panel);
       await panel.button('Copy').click();
       expect(await menuItems()).toEqual([
-        'As kubectl',
+        expect.stringMatching(/^As kubectl\s*all pages$/),
         'As kubectl --raw',
         'As API path',
         'As etcd-list',

@@ -6,7 +6,8 @@ import type { ExportFormat } from '#protocol/messages/panel';
 import { attempt, reportOtherConnection } from '../failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { lacksToken, listOfRun } from '../run/shownList';
+import { listToCopy, type ListToCopy } from './listToCopy';
+import { lacksToken } from '../run/shownList';
 import { sourceText } from '../query/sourceChoices';
 import { clusterKey, handleOfRun, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
@@ -28,8 +29,9 @@ export class Outputs {
     private readonly rpc: PanelClient,
   ) {}
 
-  copy(text: string, what: string): void {
-    void attempt(this.store, () => this.rpc.call('copy', { text, what }));
+  copy(text: string, what: string, difference = ''): void {
+    const params = { text, what, ...(difference !== '' && { difference }) };
+    void attempt(this.store, () => this.rpc.call('copy', params));
   }
 
   /** Copies text and HTML if the browser allows it; otherwise the host copies the text. */
@@ -49,19 +51,23 @@ export class Outputs {
   async copyCommand(which: keyof QueryCommands, what: string): Promise<void> {
     if (!this.requireCommand(which, what)) return;
 
-    const commands = await this.commandsOfRun(which !== 'apiPath');
-    if (commands) this.copyOneOf(commands, which, what);
+    const list = this.listFor(which);
+    const commands = await this.commandsOf(list, which !== 'apiPath');
+    if (commands) this.copyOneOf(commands, which, what, list.difference);
   }
 
   async saveQuery(): Promise<void> {
     const { run, status } = this.store.state;
     const { source, name } = run ? handleOfRun(run) : takeHandle(status);
 
+    const list = this.listFor('queryFile');
+
     // A query file can name a context, but no other source.
-    const text = (await this.commandsOfRun(run?.source?.kind === 'context'))?.queryFile;
+    const text = (await this.commandsOf(list, run?.source?.kind === 'context'))?.queryFile;
     if (!text) return;
 
     const [title, ...lines] = text.split('\n');
+    if (list.difference !== '') lines.unshift(`# Unlike the panel: ${list.difference}.`);
     const isNamedByFlag = source?.kind === 'context' && source.kubeconfig === undefined;
     if (source && !isNamedByFlag) lines.unshift(`# Saved from ${sourceText(source, name)}.`);
     await attempt(this.store, () =>
@@ -77,8 +83,18 @@ export class Outputs {
     return false;
   }
 
-  private async commandsOfRun(namesSource: boolean): Promise<QueryCommands | undefined> {
-    const { run, query, status } = this.store.state;
+  /** The list on the screen, or without one the query of the query bar. */
+  private listFor(which: keyof QueryCommands): ListToCopy {
+    const { state } = this.store;
+    const { run, query } = state;
+    return run ? listToCopy(run, state, which) : { query, follow: false, difference: '' };
+  }
+
+  private async commandsOf(
+    { query, follow }: ListToCopy,
+    namesSource: boolean,
+  ): Promise<QueryCommands | undefined> {
+    const { run } = this.store.state;
     if (run && lacksToken(run)) {
       this.store.dispatch({ type: 'trouble', failure: tokenNotStored });
       return undefined;
@@ -86,15 +102,14 @@ export class Outputs {
 
     if (!run) return this.askForCommands(query, namesSource);
 
-    // The run's commands are those of its last list. If Next page reached the end, they read too little.
-    const follow = run.follow || listOfRun(run).extent === 'all';
-    const isOutdated = follow !== run.follow && status.state === 'connected';
+    // The run's commands are those of its last list, which may have another extent.
+    const isOutdated = query !== run.query || follow !== run.follow;
 
     // A kubeconfig may have changed since the run, which only the language server can check.
     const needsCheck = namesSource && run.served;
     if (run.commands && !isOutdated && !needsCheck) return run.commands;
 
-    return this.askForCommands({ ...run.query, follow }, namesSource);
+    return this.askForCommands({ ...query, follow }, namesSource);
   }
 
   /** The language server names the open source, so that must have the run's cluster. */
@@ -116,9 +131,14 @@ export class Outputs {
     );
   }
 
-  private copyOneOf(commands: QueryCommands, which: keyof QueryCommands, what: string): void {
+  private copyOneOf(
+    commands: QueryCommands,
+    which: keyof QueryCommands,
+    what: string,
+    difference = '',
+  ): void {
     const text = commands[which] ?? '';
-    if (text !== '') this.copy(text, what);
+    if (text !== '') this.copy(text, what, difference);
     else this.store.dispatch({ type: 'trouble', failure: noCommand(what) });
   }
 

@@ -6,6 +6,7 @@ import { asSentence } from '#common/text/sentences';
 import type { ExportFormat, PanelTab } from '#protocol/messages/panel';
 import type { QueryCommands } from '#protocol/model';
 import type { ShownTable } from '../../export/exporters';
+import { listToCopy } from '../../export/listToCopy';
 import { hasCommand } from '../../export/outputs';
 import { hasNextPage, isElsewhere, type Run } from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
@@ -67,7 +68,11 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
   const copyEntries = (): MenuEntry[] =>
     copies
       .filter(([which]) => hasCommand(run, which))
-      .map(([which, text, what]) => ({ text, act: () => void outputs.copyCommand(which, what) }));
+      .map(([which, text, what]) => {
+        const { difference } = listToCopy(run, state, which);
+        const act = (): void => void outputs.copyCommand(which, what);
+        return { text, act, ...(difference !== '' && { detail: difference }) };
+      });
   const exportEntries = (): MenuEntry[] =>
     exports
       .filter(([format]) => format === 'receipt' || !run.past)
