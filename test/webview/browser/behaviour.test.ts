@@ -149,6 +149,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     };
     await panel.button('Fetch all pages').click();
     await says('207 rows · complete');
+    await panel.page.locator('.grid:focus').waitFor();
     expect(lists().map(({ follow, position }) => [follow, position?.continueToken])).toEqual([
       [false, undefined],
       [false, data.total().continue],
@@ -170,7 +171,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await says('3 rows');
     await panel.button('Copy').click();
-    await panel.page.getByRole('menuitem', { name: 'As etcdctl', exact: true }).click();
+    await panel.page.getByRole('menuitem', { name: 'As etcdctl' }).click();
     await says('This list has no etcdctl command');
     expect(panel.host.called('copy')).toEqual([]);
   });

@@ -12,6 +12,15 @@ export interface FocusStops {
 const canTake = (element: HTMLElement): boolean =>
   element.isConnected && !element.hasAttribute('disabled') && element.closest('[hidden]') === null;
 
+/** The parts of the page whose buttons continue a list. */
+const READS_ON = '.footer, .run-token, .failure';
+
+/** The rows, and the open tab in case it hides them. */
+const resultStops = (): (HTMLElement | null)[] =>
+  ['.grid', '[role=tab][aria-selected=true]'].map((each) =>
+    document.querySelector<HTMLElement>(each),
+  );
+
 export class FocusKeeper {
   /** The control that had the focus before Stop. */
   private origin: HTMLElement | null = null;
@@ -80,6 +89,12 @@ export class FocusKeeper {
 
     // When a run starts, the focus goes to Stop. When Stop disappears, it goes back.
     const next = held === stops.stop ? origin : stops.stop;
-    [held, next, ...stops.rest].find((element) => element !== null && canTake(element))?.focus();
+
+    // After the last page, one more Enter on Run would drop the pages.
+    const pressed = held === stops.stop ? origin : held;
+    const results = pressed?.closest(READS_ON) ? resultStops() : [];
+    [held, next, ...results, ...stops.rest]
+      .find((element) => element !== null && canTake(element))
+      ?.focus();
   }
 }
