@@ -161,9 +161,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const links = this.linked.get(document)?.links;
     return (Object.keys(linkTitles) as LinkName[]).flatMap((name) => {
       const link = links?.[name];
-
-      // A lens cannot set the panel's filter.
-      return link && 'query' in link && !link.filter ? [{ name, query: link.query }] : [];
+      return link && 'query' in link ? [{ name, query: link.query }] : [];
     });
   }
 

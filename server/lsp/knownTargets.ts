@@ -49,7 +49,7 @@ export function knownTarget(word: string, connection: OpenConnection | undefined
     return { kind: 'target', target: customTarget(match.definition, match.version, root) };
   }
 
-  return withoutDefinition(word, builtIn?.resource ?? findByPlural(word, connection), connection);
+  return withoutDefinition(word, builtIn?.resource ?? findByName(word, connection), connection);
 }
 
 /** Resolves a resource that was already listed. Undefined if it is unknown, or its definition has not been read. */
@@ -70,7 +70,7 @@ function findCustomRival(
   connection: OpenConnection | undefined,
 ): Resource | undefined {
   const match = knownMatch(word, connection);
-  if (match === undefined) return findByPlural(word, connection);
+  if (match === undefined) return findByName(word, connection);
   return findResource(definitionName(match.definition))?.resource;
 }
 
@@ -90,8 +90,11 @@ function mayBeUnserved(
   return resource.optional && !word.includes('.') && !isServed;
 }
 
-/** Finds a plural among the names of definitions and stored resources. */
-function findByPlural(word: string, connection: OpenConnection | undefined): Resource | undefined {
+/** Finds a plural among the names of definitions and stored resources, or any name in discovery. */
+function findByName(word: string, connection: OpenConnection | undefined): Resource | undefined {
+  const served = matchCrds(word, [...(connection?.source.servedResources?.values() ?? [])]);
+  if (served) return findResource(definitionName(served.definition))?.resource;
+
   const lower = word.toLowerCase();
   const stored = connection?.discoveredResources.keys() ?? [];
   const name = [...(connection?.definitionNames ?? []), ...stored].find(

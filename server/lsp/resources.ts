@@ -89,9 +89,10 @@ function builtInEntry(resource: Resource, stored: boolean): ResourceEntry {
   return { name: qualifiedName(resource), kind, shortNames, namespaced, stored };
 }
 
-/** A custom resource's entry in the list of resources. Kind and scope come from the definition, if it has been read. */
+/** A custom resource's entry in the list of resources. Kind and scope come from its definition or from discovery. */
 function customEntry(connection: OpenConnection, name: string): ResourceEntry {
-  const { kind = '', shortNames = [], namespaced } = connection.definitions.get(name) ?? {};
+  const known = connection.definitions.get(name) ?? connection.source.servedResources?.get(name);
+  const { kind = '', shortNames = [], namespaced } = known ?? {};
   const byKeys = connection.discoveredResources.get(name)?.namespaced;
   return { name, kind, shortNames, namespaced: namespaced ?? byKeys ?? true, stored: true };
 }

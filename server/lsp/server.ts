@@ -130,7 +130,7 @@ export function startServer(parts: ServerParts): () => void {
   registerCheck(router, holder, caches);
   registerMeasure(router, shared);
   registerQueryCommands(router, holder);
-  registerOpenObject(router);
+  registerOpenObject(router, startProgress);
   registerHistory(router, startProgress);
   registerToken(router, holder);
   registerMetrics(router, systemClock, metrics);

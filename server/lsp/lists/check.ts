@@ -141,12 +141,15 @@ function checkResource(query: ListQuery, known: KnownTarget, isServed: boolean):
     : 'to list the etcd keys that start with it, type it in double quotes';
   const nearest = names.length === 0 ? otherwise : nearestText(names);
 
+  // It may be the short name of a CRD, and spelled right.
+  const advice = isServed && names.length === 0 ? '' : `: ${nearest}`;
+
   // Never an error: the names are remembered, and the run looks the resource up again.
   return known.certain
     ? problem('warning', `There is no resource "${cellText(word)}": ${nearest}.`)
     : problem(
         'warning',
-        `"${cellText(word)}" is not a built-in resource: ${nearest}. Custom resources are looked up when the list runs.`,
+        `"${cellText(word)}" is not a built-in resource${advice}. Custom resources are looked up when the list runs.`,
       );
 }
 

@@ -14,6 +14,7 @@ import type {
   RequestDetails,
   RequestEntry,
   ListRow,
+  NoticeLife,
 } from '#protocol/model';
 import type { ServedPage } from '#protocol/costs/served';
 
@@ -104,8 +105,8 @@ export class ListEventSender {
     this.push({ kind: 'columns', columns });
   }
 
-  notice(text: string, isProgress = false): void {
-    this.push({ kind: 'notice', text, ...(isProgress && { isProgress }) });
+  notice(text: string, life: NoticeLife = {}): void {
+    this.push({ kind: 'notice', text, ...life });
   }
 
   /** Resolves when the client can take more. Rejects with `failure`. */

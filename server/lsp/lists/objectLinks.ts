@@ -81,15 +81,8 @@ function podsLink(object: JsonObject, self: Reference): Link | undefined {
     return linkTo({ resource: 'pods', fieldSelector: field('spec.nodeName', self.name) });
   }
 
-  // A CronJob has no selector. Only the names of its Jobs lead to its Pods.
-  if (isCronJob(self.apiVersion, self.kind)) {
-    const jobPods = linkTo({
-      resource: 'pods',
-      namespace: self.namespace,
-      labelSelector: 'job-name',
-    });
-    return { ...jobPods, filter: `job-name=${self.name}-` };
-  }
+  // A CronJob has no selector. Only its Jobs lead to its Pods.
+  if (isCronJob(self.apiVersion, self.kind)) return { needsJobs: true };
 
   const rule = findPodRule(self.apiVersion, self.kind);
   if (!rule) return undefined;

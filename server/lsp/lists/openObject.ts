@@ -22,6 +22,8 @@ import type { Source, StoredEntry } from '#engine/sources/source';
 import { InvalidParamsError, badRequest } from '../failures';
 import { listedTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
+import type { StartProgress } from '../progress';
+import { cronJobPodsLink } from './cronJobPods';
 import { fieldLine } from './fieldLine';
 import { objectLinks } from './objectLinks';
 import { objectProblems } from './objectProblems';
@@ -31,10 +33,11 @@ import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /** Bytes shown of a value that is neither an object nor text. */
 const MAX_HEX_BYTES = 64 * 1024;
+const PROGRESS_DELAY_MS = 1000;
 const MASKED = '(masked)\n';
 const FROM_OLD_FILE = 'Another file has replaced this snapshot. This object is from the old file.';
 
-export function registerOpenObject(router: Router): void {
+export function registerOpenObject(router: Router, startProgress: StartProgress): void {
   router.handle('etcdList/openObject', async (params, { signal, connection }) => {
     const key = parseKey(params.key);
     const revision = parseRevision(params.revision);
@@ -52,6 +55,15 @@ export function registerOpenObject(router: Router): void {
     await recallDefinition(params.resource, connection, signal);
     const object = { ...renderObject(stored, params, connection), ...historyKey(key, connection) };
     const compaction = compacted && ({ isCompacted: true } as const);
+    const { pods } = object.links ?? {};
+    if (params.jobsAt !== undefined && pods && 'needsJobs' in pods) {
+      const progress = startProgress('Listing Jobs', true, PROGRESS_DELAY_MS);
+      const { source } = connection;
+      const stop = AbortSignal.any([signal, progress.signal]);
+      const finding = cronJobPodsLink(decode(stored, source), source, params.jobsAt, stop);
+      object.links = { ...object.links, pods: await finding.finally(() => progress.end()) };
+    }
+
     if (params.summaryOnly) return { ...object, text: '', ...compaction };
 
     const notes: string[] = [];

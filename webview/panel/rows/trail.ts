@@ -58,7 +58,8 @@ export class Trail {
   async follow(name: LinkName, object: PanelRequests['links']['params']): Promise<void> {
     const { store } = this;
     const { run, connectionNumber } = store.state;
-    const links = await attempt(store, () => this.rpc.call('links', object));
+    const jobs = name === 'pods' && { jobsAt: this.linkedRevision() };
+    const links = await attempt(store, () => this.rpc.call('links', { ...object, ...jobs }));
     const hasMovedOn =
       store.state.run?.query !== run?.query || store.state.connectionNumber !== connectionNumber;
     if (links && !hasMovedOn) this.followLink(name, links);
@@ -73,9 +74,8 @@ export class Trail {
     const offer: Arrival['next'] =
       next && 'query' in next ? { name: nextName, query: this.linked(next.query) } : undefined;
     if ('query' in link) {
-      const view = { ...PLAIN_VIEW, filter: link.filter ?? '' };
-      this.goTo(this.linked(link.query), { isLink: true, next: offer, view });
-    } else {
+      this.goTo(this.linked(link.query), { isLink: true, next: offer });
+    } else if ('whyNot' in link) {
       this.store.dispatch({
         type: 'trouble',
         failure: { code: 'badRequest', sentence: link.whyNot },
@@ -85,9 +85,14 @@ export class Trail {
 
   /** A link's query. From a list of an earlier revision, it leads to the objects of that time. */
   linked(query: ListQuery): ListQuery {
-    const { state } = this.store;
-    const resourceVersion = state.run && exactRevision(shownList(state.run, state));
+    const resourceVersion = this.linkedRevision();
     return resourceVersion ? { ...query, resourceVersion, resourceVersionMatch: 'Exact' } : query;
+  }
+
+  /** Empty if links lead to the latest objects. */
+  private linkedRevision(): string {
+    const { state } = this.store;
+    return state.run ? exactRevision(shownList(state.run, state)) : '';
   }
 
   /** Runs another list, from which Back returns to the shown one. */

@@ -112,6 +112,8 @@ export interface Run {
   readonly notices: readonly string[];
   /** What the running list reads besides its objects. */
   readonly progressNote?: string | undefined;
+  /** Says that the rows are of several revisions. */
+  readonly revisionsNote?: string;
   /** The first of the skipped objects. A past run has only their number. */
   readonly unreadable: readonly UnreadableEntry[];
   readonly skipped: number;

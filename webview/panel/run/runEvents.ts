@@ -72,6 +72,7 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       return;
     case 'notice':
       if (body.isProgress) draft.progressNote = body.text;
+      else if (body.mixesRevisions) draft.revisionsNote = body.text;
 
       // Each page may bring the same warning of the API server.
       else draft.notices = [...new Set([...draft.notices, body.text])];

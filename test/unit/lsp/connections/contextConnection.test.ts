@@ -292,7 +292,7 @@ it('has no history to recover from, and no keys for `all`', async () => {
 it('does not suggest listing keys for an unknown resource', async () => {
   const { client } = await connect(403);
   const { problems } = await client.request('etcdList/check', query({ resource: 'xyzzy' }));
-  expect(problems[0]?.message).toContain('check its spelling');
+  expect(problems[0]?.message).toMatch(/^"xyzzy" is not a built-in resource\. Custom/);
 });
 
 it.each(['300', '2000'])('works out what the watch cache scanned, with limit %s', async (limit) => {

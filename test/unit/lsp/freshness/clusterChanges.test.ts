@@ -51,6 +51,15 @@ describe('Run', () => {
     );
   });
 
+  it("suggests and accepts a CRD's short name before its first list", async () => {
+    const { cluster, editor } = await start(asContext);
+    cluster.kilns = { shortNames: ['kl'], fields: [] };
+    const resources = await editor.client.request('etcdList/resources', null);
+    expect(resources.find(({ name }) => name === KILNS)?.shortNames).toEqual(['kl']);
+    const { problems } = await editor.client.request('etcdList/check', query({ resource: 'kl' }));
+    expect(problems[0]?.message).toContain(`${KILNS} is a custom resource`);
+  });
+
   it('selects by a field that a CRD has gained since its watch cache was filled', async () => {
     const { cluster, source, editor } = await start(asDemo);
     const cached = { resource: KILNS, serveFrom: 'watchCache' } as const;
@@ -320,6 +329,7 @@ describe('a backup', () => {
     renameSync(`${source.path}.new`, source.path);
     const usage = editor.client.request('etcdList/usage', { runId: 'a', isExact: false });
     await expect(usage).rejects.toThrow(REPLACED);
+    await expect(usage).rejects.toMatchObject({ data: { replacedSnapshot: source.path } });
     await expect(editor.checkWorkspace()).rejects.toThrow(REPLACED);
     const given = { keys: '', matchRate: '', objectSize: '', clustered: false };
     const estimate = { query: query(), follow: false, measure: true, given };

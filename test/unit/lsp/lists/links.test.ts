@@ -56,6 +56,17 @@ const objects: readonly (readonly [string, string, object, object])[] = [
     { spec: definition },
   ],
   ['example.com/stores/main', 'example.com/v1 Store', {}, {}],
+  ['cronjobs/shop/sweep', 'batch/v1 CronJob', { uid: 'a' }, {}],
+  ...(
+    [
+      ['sweep-1', 'a'],
+      ['sweep-by-hand', 'a'],
+      ['sweep-all-1', 'b'],
+    ] as const
+  ).flatMap(([job, uid]) => [
+    [`jobs/shop/${job}`, 'batch/v1 Job', { ownerReferences: [{ uid }] }, {}] as const,
+    [`pods/shop/${job}-a`, 'v1 Pod', { labels: { 'job-name': job } }, {}] as const,
+  ]),
 ];
 
 function putObjects({ store }: DemoEtcd): void {
@@ -82,12 +93,12 @@ async function connected(fill: (etcd: DemoEtcd) => unknown = putObjects) {
     return rowsOf(client, listId);
   };
   /** Follows a link of the first row. Returns the names that it lists, or why it lists nothing. */
-  const follow = async (resource: string, name: LinkName) => {
+  const follow = async (resource: string, name: LinkName, jobsAt = '') => {
     const key = (await run({ resource }))[0]?.key ?? '';
-    const params = { key, resource, revision: '', reveal: false };
+    const params = { key, resource, revision: '', reveal: false, jobsAt };
     const link = (await client.request('etcdList/openObject', params)).links?.[name];
-    if (!link || 'whyNot' in link) return link?.whyNot;
-    return (await run(link.query)).map((row) => row.name);
+    if (link && 'query' in link) return (await run(link.query)).map((row) => row.name);
+    return link && 'whyNot' in link ? link.whyNot : link;
   };
   return { client, run, follow };
 }
@@ -101,6 +112,23 @@ it('lists the Pods, Events and owner of an object, and nothing else', async () =
   expect(await follow('replicasets', 'owner')).toEqual(['cart']);
   expect(await follow('deployments', 'owner')).toEqual(['main']);
   expect(await follow('events', 'object')).toEqual(['cart-1-a']);
+});
+
+it('lists the Pods of the Jobs that a CronJob owns, now or at an earlier revision', async () => {
+  let earlier = '';
+  const { client, run, follow } = await connected((etcd) => {
+    etcd.store.put(Buffer.from('/first'), Buffer.from(''));
+    earlier = String(etcd.store.revision);
+    putObjects(etcd);
+  });
+  expect(await follow('cronjobs', 'pods')).toEqual(['sweep-1-a', 'sweep-by-hand-a']);
+  expect(await follow('cronjobs', 'pods', earlier)).toBe('CronJob sweep has no Jobs.');
+
+  // Selecting a row lists no Jobs.
+  const [row] = await run({ resource: 'cronjobs' });
+  const params = { key: row!.key, resource: 'cronjobs', revision: '', reveal: false };
+  const { links } = await client.request('etcdList/openObject', params);
+  expect(links?.pods).toEqual({ needsJobs: true });
 });
 
 it("follows the links of the demo's objects, which are stored as protobuf", async () => {

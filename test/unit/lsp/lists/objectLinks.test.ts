@@ -9,7 +9,9 @@ function link(name: LinkName, type: string, rest: JsonObject): string | undefine
   const [apiVersion = '', kind = ''] = type.split(' ');
   const metadata = { name: 'a', namespace: 'shop' };
   const found = objectLinks({ apiVersion, kind, metadata, ...rest })[name];
-  return found && ('query' in found ? selectionText(found.query) : found.whyNot);
+  return (
+    found && ('query' in found ? selectionText(found.query) : (found as { whyNot: string }).whyNot)
+  );
 }
 
 const matchLabels = { app: 'a' };
@@ -39,7 +41,6 @@ describe('Show Pods', () => {
     [ISTIO, { selector }, OWN],
     [CILIUM, { endpointSelector: selector }, OWN],
     ['networking.istio.io/v1 Gateway', { selector: matchLabels }, 'pods -l app=a'],
-    ['batch/v1 CronJob', {}, 'pods -n shop -l job-name'],
     ['example.com/v1 CronJob', {}, undefined],
     ['v1 Pod', {}, undefined],
     ['serving.knative.dev/v1 Service', { selector: matchLabels }, undefined],
@@ -129,13 +130,13 @@ it.each([
   expect(link('object', type, {})).toBe('This Event names no object.');
 });
 
-it("filters the Pods of Jobs by a CronJob's name", () => {
+it('leads from a CronJob to Pods only through its Jobs', () => {
   const { pods } = objectLinks({
     apiVersion: 'batch/v1',
     kind: 'CronJob',
     metadata: { name: 'a' },
   });
-  expect(pods).toMatchObject({ filter: 'job-name=a-' });
+  expect(pods).toEqual({ needsJobs: true });
   expect(leadsToPods({ groupResource: { group: 'batch' } } as never, 'CronJob')).toBe(true);
 });
 

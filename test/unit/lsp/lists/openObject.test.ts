@@ -63,7 +63,7 @@ async function openedObject(
     { fault: () => undefined, failure: () => undefined },
     { current: connection, required: () => connection, connectionNumber: 1 },
   );
-  registerOpenObject(router);
+  registerOpenObject(router, () => expect.unreachable());
   const params = {
     key: toHex(utf8(key)),
     revision,

@@ -54,11 +54,14 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
   const message = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
   const buttons = (Object.keys(linkTitles) as LinkName[]).flatMap((name) => {
     const link = links[name];
-    if (!link || !('query' in link)) return [];
+    if (!row || !link || 'whyNot' in link) return [];
 
-    return linkButton(linkTitles[name], queryText(trail.linked(link.query)), () => {
+    const title =
+      'query' in link ? queryText(trail.linked(link.query)) : 'Lists Jobs, and then their Pods';
+    return linkButton(linkTitles[name], title, () => {
       grid.element.focus({ preventScroll: true });
-      trail.followLink(name, links);
+      if ('query' in link) trail.followLink(name, links);
+      else void controller.rows.followLink(name, row);
     });
   });
   const read = (): void => {

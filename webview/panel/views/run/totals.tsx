@@ -38,6 +38,7 @@ export function TotalsView(view: ViewProps): VNode {
       <Pinned {...view} />
       <div class="notes">
         {old !== '' && <p class="warning">{old}</p>}
+        {run?.revisionsNote && !state.watch.listRevision && <p>{run.revisionsNote}</p>}
         {run && notesOf(run, controller)}
       </div>
     </section>

@@ -391,6 +391,7 @@ describe('an aborted list', () => {
     });
     const failed = await failureOf(running);
     expect(failed.cause.code).toBe('cancelled');
+    expect(failed.receipt.total.error?.message).toBe('the list was cancelled');
     expect(decoded).toBeLessThan(many.length);
   });
 
