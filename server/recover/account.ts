@@ -14,6 +14,9 @@ import type { PlanEntry, Reason } from './manifests/model';
 import type { Recovery } from './recover';
 import { builtInKindOf, missingConsent, type Verdict } from './verdict';
 
+/** A longer line is cut off in an editor beside the side bar. */
+const COMMENT_WIDTH = 80;
+
 /**
  * The summary of a recovery: its verdict, findings and steps, as lines without control characters. The
  * steps end with a check, if the file may be created.
@@ -56,7 +59,7 @@ export function notDeletedLines({ search: { notDeleted } }: Recovery): string[] 
   const kind = builtInKindOf(notDeleted) ?? 'object';
   const remedy = `${notDeleted.mayHaveEarlier ? 'an earlier revision or ' : ''}an older backup`;
   const sentence = `The ${kind} is not deleted here: it was created at ${utcTime(notDeleted.createdAt)}, and an accident before that time needs ${remedy}.`;
-  return wrapText(sentence, '', '');
+  return wrapText(sentence, '', '', COMMENT_WIDTH);
 }
 
 function consentLines(
