@@ -85,7 +85,7 @@ function Body({ report, send }: UsageProps): VNode {
           {table.rows[0]?.item ? (
             <TableView table={table} action={(row) => actionOf(row, send)} />
           ) : (
-            <TableView table={table} />
+            <TableView table={table} keepsNote={() => true} />
           )}
         </section>
       ))}

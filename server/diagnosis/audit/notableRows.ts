@@ -24,7 +24,7 @@ export function findLeaders<T extends { readonly row: Sizes }>(all: readonly T[]
       (best, each) => ((each.row[name] ?? 0) > (best?.row[name] ?? 0) ? each : best),
       undefined,
     ) ?? [];
-  const names = ['scanned', 'sentBytes', 'etcdKeys'] as const;
+  const names = ['scanned', 'sentBytes', 'etcdKeys', 'etcdBytes'] as const;
   const estimates = (name: SizeName): T[] => all.filter(({ row }) => !isBound(row, name));
   const leaders = [
     ...names.flatMap((name) => highest(estimates(name), name)),

@@ -3,11 +3,11 @@ import { plainText } from '#common/text/escape';
 import { bytesText, counted } from '#common/text/numbers';
 import { isPrefix } from '#engine/lists/request';
 import { isServedUsage, type EtcdUsage, type ResourceUsage } from '#protocol/reports/etcdUsage';
-import { objectName } from './describeCause';
+import { objectName, ownedBy } from './describeCause';
 import { coverageOf } from './describeMembers';
 import { sizeCell } from './etcdTables';
 
-/** Clauses with the resource's count and size, and its largest object. Empty for any other report. */
+/** Clauses with the resource's count and size, its largest object, and what its Events are about. Empty for any other report. */
 export function describeResource(usage: EtcdUsage): string[] {
   const { resources, groups, largestObjects, isNarrowed } = usage;
   const [resource] = resources;
@@ -22,7 +22,15 @@ export function describeResource(usage: EtcdUsage): string[] {
   const [largest] = largestObjects;
   if (largest !== undefined) {
     const which = usage.all.isSampled ? 'the largest in the sample' : 'the largest';
-    clauses.push(`${which} is ${objectName(largest)}, with ${bytesText(largest.bytes)}`);
+    clauses.push(
+      `${which} is ${objectName(largest)}, with ${bytesText(largest.bytes)}${ownedBy(largest)}`,
+    );
+  }
+
+  const [family] = usage.families;
+  if (family?.involvedObject) {
+    const events = `the largest group (${plainText(family.name)})`;
+    clauses.push(`${events} is mostly about ${plainText(family.involvedObject)}`);
   }
 
   return clauses;

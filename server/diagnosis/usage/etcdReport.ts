@@ -1,10 +1,12 @@
 /** The report on an etcd or a snapshot: the verdict, the tables that prove it, and what helps. */
+import { plainText } from '#common/text/escape';
 import { shareText } from '#common/text/figures';
 import { bytesText, counted } from '#common/text/numbers';
 import { isServedUsage, type DatabaseUsage, type EtcdUsage } from '#protocol/reports/etcdUsage';
 import type { Table } from '#protocol/reports/report';
 import { describeWriteTime } from '#protocol/connections/snapshotHealth';
 import type { DatabaseSize, UsageItem, UsageReport } from '#protocol/reports/usage';
+import { objectName } from './describeCause';
 import {
   objectRows,
   objectTables,
@@ -136,7 +138,17 @@ function totalText(usage: EtcdUsage): string {
   if (history.kind === 'unknown' || all.historyBytes === 0) return objects;
 
   const about = history.kind === 'exact' ? '' : 'about ';
-  return `${objects} Replaced and deleted revisions take ${about}${bytesText(Math.round(all.historyBytes))}.`;
+  return `${objects} Replaced and deleted revisions take ${about}${bytesText(Math.round(all.historyBytes))}.${mainHistoryText(usage)}`;
+}
+
+/** Names the object that is most of the history, however small that is. Empty if none is. */
+function mainHistoryText({ mostRewritten: [first], all, history }: EtcdUsage): string {
+  if (first === undefined || first.bytes <= all.historyBytes / 2) return '';
+
+  const share = `${history.kind === 'exact' ? '' : 'about '}${shareText(first.bytes, all.historyBytes)}`;
+  const name = `${first.isDeleted ? 'the deleted ' : ''}${objectName(first)}`;
+  const by = first.writer === undefined ? '' : ` by ${plainText(first.writer)}`;
+  return ` Of that, ${name} has ${share}, from ${counted(first.writes, 'write')}${by}.`;
 }
 
 /** Sums up foreign keys: `1,000 keys outside of the root (10.0 MB with history)`, or '' if they hardly matter. */

@@ -78,9 +78,31 @@ export function findCauses(usage: EtcdUsage): UsageCause[] {
 
   // The shares above are of the data, which may be a small part of the file.
   const most = Math.max(...causes.map(({ bytes }) => bytes));
-  return causes
+  const sorted = causes
     .filter(({ bytes }) => bytes >= USAGE_SHARE.unusual * most)
     .sort((a, b) => b.bytes - a.bytes);
+  return [...largerResource(usage, sorted), ...sorted];
+}
+
+/**
+ * The resource to name before the causes, if it is larger than the first one's own. Each kind of cause
+ * has its own threshold, so a large resource can miss what a small cause reaches.
+ */
+function largerResource({ groups }: EtcdUsage, [first]: readonly UsageCause[]): UsageCause[] {
+  if (first === undefined) return [];
+
+  const own = groups.find(({ resource }) => resource === resourceOf(first));
+  const [group] = groups
+    .filter(({ resource, isOutside }) => resource !== 'pods' && !isOutside)
+    .filter(({ live }) => live.bytes > (own ?? first).bytes)
+    .sort((a, b) => b.live.bytes - a.live.bytes);
+  return group ? [{ kind: 'namespace', bytes: group.live.bytes, group }] : [];
+}
+
+function resourceOf(cause: UsageCause): string | undefined {
+  if ('object' in cause) return cause.object.resource;
+  if ('family' in cause) return cause.family.resource;
+  return 'group' in cause ? cause.group?.resource : undefined;
 }
 
 function standsOut({ all }: EtcdUsage, resource: string, bytes: number, share: number): boolean {

@@ -51,10 +51,11 @@ export const FIELDS = {
     'snapshot.damage': 'why',
     alarms: 'alarm memberId',
     history: 'bytes deletedBytes exact',
-    largestObjects: 'key resource namespace name bytes',
+    largestObjects: 'key resource namespace name bytes owner',
     // `fields` has the names of the fields that change, not their values.
     mostRewritten: 'key resource namespace name writes bytes deleted writer fields revisions',
-    families: 'kind name resource namespace objects bytes historyBytes deletedObjects exact writer',
+    families: `kind name resource namespace objects bytes historyBytes deletedObjects exact writer
+      involvedObject`,
     outside: 'prefix keys bytes historyBytes exact',
     health: HEALTH,
     read: 'requests keys bytes',

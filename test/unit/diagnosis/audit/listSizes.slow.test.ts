@@ -381,6 +381,27 @@ describe('the first rows', () => {
     expect(all.filter((header) => ['Scanned', 'Served by'].includes(header))).toEqual(headers);
   });
 
+  it.each([
+    [[9000, 500], false, ['From etcd']],
+    [[9000, 500], true, ['etcd keys', 'From etcd']],
+    [[9000, null], false, ['etcd keys', 'From etcd']],
+    [[null, null], false, ['etcd keys']],
+  ])(
+    'with %j bytes from etcd (verbose: %s) have the columns %j',
+    async (bytes, isVerbose, headers) => {
+      const report = await reportOn(light.slice(0, 2));
+      const programs = report.programs.map((program, i) => ({
+        ...program,
+        rows: program.rows.map((row) => ({ ...row, etcdKeys: 10, etcdBytes: bytes[i] ?? null })),
+      }));
+      const layout = { top: 8, isVerbose, hasCounts: true };
+      const all = auditRequestTable({ ...report, programs }, layout).columns.map(
+        ({ header }) => header,
+      );
+      expect(all.filter((header) => header.includes('etcd'))).toEqual(headers);
+    },
+  );
+
   it('are marked for the page', async () => {
     const { rows } = programTable(await reportOn([...crowd(2), ...light]));
     const marked = rows.flatMap(({ item }) =>

@@ -196,7 +196,10 @@ export class DeletedObjects {
       const isRead = toRead.has(sighting) && readBytes < MAX_DELETED_READ_BYTES;
       const kv = isRead ? await this.past.get(key, revision) : undefined;
       if (kv !== undefined) {
-        like = { bytes: storedBytes(kv), origin: originOfValue(this.places.find(key), kv.value) };
+        like = {
+          bytes: storedBytes(kv),
+          origin: originOfValue(this.places.find(key), kv.value).family,
+        };
         readBytes += like.bytes;
       }
 

@@ -167,7 +167,9 @@ export async function addStoredHistory(
 
     const known = open.get(key);
     const history = known ?? open.add(key, emptyHistory(old));
-    if (known === undefined) history.origin = originOfValue(totals.places.find(key), old.value());
+    if (known === undefined) {
+      history.origin = originOfValue(totals.places.find(key), old.value()).family;
+    }
     addRevision(history, old);
   });
   const all = open.sorted();

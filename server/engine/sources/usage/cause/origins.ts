@@ -1,17 +1,15 @@
 /** Says which families an object belongs to. It runs for every value, so it reads few fields. */
-import { truncate } from '#common/text/escape';
 import { decompressIfReadable } from '#engine/kube/compression';
-import { detectEncoding } from '#engine/kube/decode/encoding';
-import { openEnvelope } from '#engine/kube/decode/envelope';
 import { DecodeError } from '#engine/kube/decode/errors';
-import { isObject, member, parseJsonObject } from '#engine/kube/decode/jsonText';
-import { WireReader, WireType } from '#engine/kube/decode/wire';
 import type { FamilyOrigin } from '#protocol/reports/etcdUsage';
 import { familyStem, type KeyPlace } from '../../history/keyPlaces';
-import type { JsonValue } from '#engine/kube/decode/jsonValue';
+import { openFields, type FieldStep, type ObjectFields, type OwnerReference } from './objectFields';
 
-/** The length limit of a Kubernetes name. The API server does not limit all fields read here. */
-const MAX_FIELD_LENGTH = 253;
+const NAME = /^[\w.:-]+$/;
+const COMPONENT: readonly FieldStep[] = [
+  ['source', 5],
+  ['component', 1],
+];
 export const HELM_PREFIX = 'sh.helm.release.v1.';
 const HELM_REVISION = /^sh\.helm\.release\.v1\.(.+)\.v\d+$/;
 
@@ -25,87 +23,58 @@ export function originOfName({ name, isOutside }: KeyPlace): FamilyOrigin | unde
   return stem === undefined ? undefined : { kind: 'name', name: `named ${stem}*` };
 }
 
-/** Finds where an object or Event comes from, such as its owner. Undefined for a value that is encrypted or damaged. */
-export function originOfValue(place: KeyPlace, value: Uint8Array): FamilyOrigin | undefined {
-  // Damage could move the data of a Secret into any field.
-  if (place.isOutside || place.resource === 'secrets') return undefined;
+/** A family, and what one of its objects adds to it. */
+export interface ValueOrigin {
+  readonly family: FamilyOrigin | undefined;
+  /** Such as `Deployment web`. */
+  readonly owner?: string;
+  /** The object that an Event is about, such as `Pod shop/web-1`. */
+  readonly involvedObject?: string;
+}
+
+const NO_ORIGIN: ValueOrigin = { family: undefined };
+
+/** Finds where an object or Event comes from, such as its owner. Finds nothing in a value that is encrypted or damaged. */
+export function originOfValue(place: KeyPlace, value: Uint8Array): ValueOrigin {
+  if (place.isOutside) return NO_ORIGIN;
 
   try {
-    const read = fieldReader(decompressIfReadable(value), place.resource === 'events');
-    if (read === undefined) return undefined;
-    return place.resource === 'events' ? eventOrigin(read) : ownerOrigin(read);
+    const isEvent = place.resource === 'events';
+    const fields = openFields(decompressIfReadable(value), isEvent);
+    if (fields === undefined) return NO_ORIGIN;
+    return isEvent ? eventOrigin(fields) : ownerOrigin(fields.owners(), place);
   } catch (error) {
-    if (error instanceof DecodeError) return undefined;
+    if (error instanceof DecodeError) return NO_ORIGIN;
 
     throw error;
   }
 }
 
-/** Steps to a text field, each by its name in JSON and its number in protobuf. */
-type FieldPath = readonly (readonly [string, number])[];
-type ReadField = (path: FieldPath) => string;
-
-const OWNER: FieldPath = [
-  ['metadata', 1],
-  ['ownerReferences', 13],
-];
-const COMPONENT: FieldPath = [
-  ['source', 5],
-  ['component', 1],
-];
-
-function eventOrigin(read: ReadField): FamilyOrigin | undefined {
-  const reason = read([['reason', 3]]);
-  const reporter = read([['reportingComponent', 14]]) || read(COMPONENT);
+function eventOrigin({ text }: ObjectFields): ValueOrigin {
+  const reason = text([['reason', 3]]);
+  const reporter = text([['reportingComponent', 14]]) || text(COMPONENT);
   const parts = [reason && `reason ${reason}`, reporter && `from ${reporter}`];
   const name = parts.join(' ').trim();
-  return name === '' ? undefined : { kind: 'events', name };
+  if (name === '') return NO_ORIGIN;
+
+  // The API group `events.k8s.io` calls the same field `regarding`.
+  const involved = (step: FieldStep): string =>
+    text([['involvedObject', 2], step]) || text([['regarding', 2], step]);
+  const path = [involved(['namespace', 2]), involved(['name', 3])].filter(Boolean).join('/');
+  const involvedObject = `${involved(['kind', 1])} ${path}`.trim();
+  return { family: { kind: 'events', name }, involvedObject };
 }
 
-function ownerOrigin(read: ReadField): FamilyOrigin | undefined {
-  const name = read([...OWNER, ['name', 3]]);
-  if (name === '') return undefined;
-  return { kind: 'owner', name: `owned by ${read([...OWNER, ['kind', 1]])} ${name}` };
-}
+/** The owner is the controller, and without one the first. */
+function ownerOrigin(owners: readonly OwnerReference[], { resource }: KeyPlace): ValueOrigin {
+  const reference = owners.find(({ isController }) => isController) ?? owners[0];
+  if (!reference?.name) return NO_ORIGIN;
 
-function fieldReader(value: Uint8Array, isEvent: boolean): ReadField | undefined {
-  const { kind } = detectEncoding(value);
-  if (kind === 'protobuf') {
-    const { raw } = openEnvelope(value);
-    return (path) => truncate(wireText(new WireReader(raw), path), MAX_FIELD_LENGTH);
-  }
+  // Damage could move a Secret's data into any field, but would not leave three plain names in a row.
+  const { kind, name, uid } = reference;
+  const mayHoldData = resource === 'secrets' && ![kind, name, uid].every((each) => NAME.test(each));
+  if (mayHoldData) return NO_ORIGIN;
 
-  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
-
-  // Parsing JSON is slow, and apart from Events only an object with an owner has an origin.
-  if (kind !== 'json' || !(isEvent || bytes.includes('"ownerReferences"'))) return undefined;
-
-  const object = parseJsonObject(value);
-  return (path) => truncate(jsonText(object, path), MAX_FIELD_LENGTH);
-}
-
-function wireText(reader: WireReader, path: FieldPath): string {
-  for (const step of path) if (!enterField(reader, step[1])) return '';
-  return reader.textAt(reader.at, reader.end);
-}
-
-function enterField(reader: WireReader, field: number): boolean {
-  while (reader.next('object')) {
-    if (reader.field === field && reader.wireType === WireType.bytes) {
-      reader.enter();
-      return true;
-    }
-
-    reader.skip();
-  }
-
-  return false;
-}
-
-function jsonText(value: JsonValue | undefined, path: FieldPath): string {
-  if (Array.isArray(value)) return jsonText((value as readonly JsonValue[])[0], path);
-
-  const [step, ...rest] = path;
-  if (step === undefined) return typeof value === 'string' ? value : '';
-  return isObject(value) ? jsonText(member(value, step[0]), rest) : '';
+  const owner = `${kind} ${name}`;
+  return { family: { kind: 'owner', name: `owned by ${owner}` }, owner };
 }
