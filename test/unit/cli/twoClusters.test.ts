@@ -77,6 +77,12 @@ describe('members of one cluster', () => {
     expect(stdout).not.toContain('etcdctl');
   });
 
+  it('keep their revisions, but not their addresses, in an anonymized report', async () => {
+    const { stdout } = await run('overview --anonymize', await at(1n, 5n), await at(2n, 4n));
+    expect(stdout).toMatch(/index 20, the revision is 5 on\s+address-1/);
+    expect(stdout).not.toContain('127.0.0.1');
+  });
+
   it('are named in the editor, with the members that were not read', async () => {
     const endpoints = [(await at(1n, 5n)).endpoint, (await at(2n, 4n)).endpoint];
     const client = await server.start();
