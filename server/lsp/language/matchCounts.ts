@@ -51,5 +51,5 @@ export function storedIndex(
 
 /** The resource whose stored labels apply; undefined if none do. */
 export function storedResource(target: SelectorTarget, stored: StoredLabels): string | undefined {
-  return isAboutOpenCluster(target, stored) ? target.resource : undefined;
+  return isAboutOpenCluster(target, stored) && !target.isScopeUnknown ? target.resource : undefined;
 }

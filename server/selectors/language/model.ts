@@ -19,6 +19,8 @@ export interface SelectorTarget {
   readonly namespaces?: readonly string[];
   /** Absent for the cluster that is open. */
   readonly cluster?: NamedCluster;
+  /** A script's command may read any cluster or namespace, as with `-n $1`, so no count applies. */
+  readonly isScopeUnknown?: true;
 }
 
 /** The values of `--context` and, if it is given with it, `--kubeconfig`. */

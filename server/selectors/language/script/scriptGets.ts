@@ -1,9 +1,9 @@
 /** Accounts for every list that kubectl sends for a script, a Makefile or a Markdown file. Runs nothing. */
 import type { ShellWord } from '#common/shell/words';
 import { LineIndex } from '#common/sourceText/lines';
-import { contains } from '#common/sourceText/span';
+import { contains, type Span } from '#common/sourceText/span';
 import { parseFlags, type FlagUse, type ParsedFlags } from '../shell/flags';
-import { EVENTS_FLAGS, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
+import { EVENTS_FLAGS, flagsOfVerb, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
 import { kubectlIndex, placeholderTest } from '../shell/kubectlSelectors';
 import { normalizeLineBreaks } from '../yaml/templates';
 import { queriesOfGet, type GetQueries } from './getQueries';
@@ -50,7 +50,17 @@ interface Mention {
   readonly isComment?: true;
 }
 
+/** A command that runs kubectl, with the variables that the script sets. */
+export interface KubectlCall {
+  readonly span: Span;
+  readonly verb: string | undefined;
+  readonly flags: ParsedFlags;
+  readonly elsewhere: Elsewhere | undefined;
+}
+
 export interface ScriptContent {
+  /** In the order of their starts, whatever their verb. Without those of functions and arrays that wrap kubectl. */
+  readonly calls: readonly KubectlCall[];
   /** Each `kubectl get` and `kubectl events`. */
   readonly gets: readonly ScriptGet[];
   /** The other commands that list, and the calls of functions and arrays that run kubectl. */
@@ -71,6 +81,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
   // make exports a variable to all recipes, wherever it is set.
   const exported = kind === 'makefile' ? text.search(/^export +KUBECONFIG\b/m) : -1;
 
+  const calls: KubectlCall[] = [];
   const gets: ScriptGet[] = [];
   const others: OtherCommand[] = [];
   const otherLists: UnpricedList[] = [];
@@ -104,6 +115,12 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
     const span = { start: program.span.start, end: words.at(-1)?.span.end ?? 0 };
     const loop = loopOf(command, before);
     const switched = lastSwitch === undefined ? undefined : lineOf(lastSwitch);
+
+    // A letter such as `-f` takes a value only with some verbs.
+    const ownFlags = parseFlags(kubectl < 0 ? [] : own, flagsOfVerb(verbText ?? ''));
+    const elsewhere = findElsewhere(before, ownFlags.uses, switched);
+    if (kubectl >= 0) calls.push({ span, verb: verbText, flags: ownFlags, elsewhere });
+
     const place = {
       line: lineOf(span.start),
       written: text
@@ -112,7 +129,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
         .replace(/ +/g, ' '),
       loop: loop === undefined ? undefined : lineOf(loop),
       isForEach: loop !== undefined && isForEach(text, loop, span.end),
-      elsewhere: findElsewhere(before, kubectl < 0 ? [] : flags.uses, switched),
+      elsewhere,
     };
     const verb = flags.operands.find((word) => textOf(word) === verbText);
     if (verb !== undefined) verbs.add(verb.span.start);
@@ -132,7 +149,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
     line: lineOf(start),
     ...whyOnlyMentioned(start, lines, shell),
   }));
-  return { gets, otherLists, mentions, others };
+  return { calls, gets, otherLists, mentions, others };
 }
 
 /** What may stand before a program that runs. In `cp kubectl "$dir"`, kubectl is only a file. */

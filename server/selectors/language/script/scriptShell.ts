@@ -1,6 +1,6 @@
 /** Finds the shell code in a script, a Makefile or a Markdown file. */
 import type { Span } from '#common/sourceText/span';
-import { recipesOf } from '../manifest/scriptFile';
+import { recipesOf } from './makefileRecipes';
 
 export type ScriptKind = 'shellscript' | 'makefile' | 'markdown';
 

@@ -74,8 +74,10 @@ export function completionItems(context: CompletionContext, known: StoredNames):
     MAX_ITEMS + Math.min(given.size, MAX_EXCLUDED),
   );
   const left = candidates.filter(({ text }) => !given.has(text) && isValid(context, text));
+  const isUncounted = context.target.isScopeUnknown && known.index !== undefined;
   const items = left
     .slice(0, MAX_ITEMS)
+    .map((candidate) => (isUncounted ? { ...candidate, detail: 'not counted' } : candidate))
     .flatMap((candidate, i) => toCompletionItem(candidate, context, i));
   return { items, complete: !more && left.length <= MAX_ITEMS };
 }

@@ -1,0 +1,109 @@
+/** A selector in a script is counted where its command reads, and nowhere else. */
+import { afterEach, expect, it, vi } from 'vitest';
+import type { CompletionList, Hover } from 'vscode-languageserver/node';
+import { resolve } from 'node:path';
+import { openDocument } from '#selectors/language/openDocument';
+import { object, startFakeCluster } from '#test/apiServer/fakeCluster';
+import { useServer, type Client } from '#test/processes/lspClient';
+
+const server = useServer();
+afterEach(() => vi.unstubAllEnvs());
+
+const ALL = { namespace: undefined };
+const OWN = { namespace: 'default', usesContextNamespace: true };
+const SHOP = { namespace: 'shop' };
+const UNKNOWN = { isScopeUnknown: true };
+
+function scopeOf(text: string, languageId: string) {
+  const selectors = openDocument({ uri: 'untitled:1', languageId, text })?.analyze().selectors;
+  const { resource: _, ...scope } = selectors!.at(-1)!.target;
+  return scope.isScopeUnknown ? UNKNOWN : scope;
+}
+
+it.each([
+  ['kubectl get pods -l a=b', OWN],
+  ['kubectl get pods -n "" -l a=b', OWN],
+  ['kubectl get pods -A -l a=b', ALL],
+  ['kubectl get pods -n "$1" -A -l a=b', ALL],
+  ['kubectl get nodes -l a=b', ALL],
+  ['kubectl drain node-1 --pod-selector a=b', ALL],
+  ['kubectl logs -f -n shop -l a=b', SHOP],
+  ['NS=shop\nkubectl get pods -n "$NS" -l a=b', SHOP],
+  ['sh -c "kubectl get pods -n shop -l a=b"', SHOP],
+  ['kubectl get pods -n shop -l a=b\nkubectx staging', SHOP],
+  ['kubectl label pods -n shop -l a=b "owner=$USER"', SHOP],
+  ['kubectl -n "$1" exec "$(kubectl get pods -n shop -l a=b -o name)" -- ls', SHOP],
+  ['kubectl --context eu get pods -n shop -l a=b', { ...SHOP, cluster: { context: 'eu' } }],
+  ['kubectl logs -f --context eu -l a=b', { ...OWN, cluster: { context: 'eu' } }],
+  ['kubectl get pods -n "$1" -l a=b', UNKNOWN],
+  ['kubectl get pods -l a=b "$@"', UNKNOWN],
+  ['kubectl --context "$1" get pods -A -l a=b', UNKNOWN],
+  ['kubectl --kubeconfig eu.yaml get pods -A -l a=b', UNKNOWN],
+  ['KUBECONFIG=eu.yaml kubectl get pods -A -l a=b', UNKNOWN],
+  ['ssh cp1 kubectl get pods -A -l a=b', UNKNOWN],
+  ['kubectx staging\nkubectl get pods -A -l a=b', UNKNOWN],
+  ['kubectl() { command kubectl --context eu "$@"; }\nkubectl get pods -A -l a=b', UNKNOWN],
+])('finds the scope of %j', (script, scope) => {
+  expect(scopeOf(script, 'shellscript')).toEqual(scope);
+});
+
+it.each([
+  ['a:\n\t$(KUBECTL) get pods -l a=b', OWN],
+  ['NS := shop\na:\n\tkubectl get pods -n $(NS) -l a=b', SHOP],
+  ['a:\n\tkubens zoo\nb:\n\tkubectl get pods -n shop -l a=b', SHOP],
+  ['NS ?= shop\na:\n\tkubectl get pods -n $(NS) -l a=b', UNKNOWN],
+])('finds the scope in the Makefile %j', (makefile, scope) => {
+  expect(scopeOf(makefile, 'makefile')).toEqual(scope);
+});
+
+let documents = 0;
+
+/** Asks a feature at the end of a script's only line, until the labels are read or it needs none. */
+async function ask<T>(client: Client, feature: string, text: string): Promise<T> {
+  const textDocument = {
+    uri: `untitled:${documents++}`,
+    languageId: 'shellscript',
+    version: 1,
+    text,
+  };
+  await client.notify('textDocument/didOpen', { textDocument });
+  const position = { line: 0, character: text.length };
+  return client.rpc.sendRequest<T>(`textDocument/${feature}`, { textDocument, position });
+}
+
+const hoverOf = async (client: Client, words: string): Promise<string> =>
+  JSON.stringify(await ask<Hover>(client, 'hover', `kubectl get pods ${words} -l app=web`));
+
+async function offersOf(client: Client, words: string): Promise<(string | undefined)[]> {
+  const { items } = await ask<CompletionList>(
+    client,
+    'completion',
+    `kubectl get pods ${words} -l app=w`,
+  );
+  return items.filter(({ label }) => label === 'web').map(({ detail }) => detail);
+}
+
+it("counts in the context's namespace, and only for the open context", async () => {
+  const pod = (name: string, namespace: string) =>
+    object('v1 Pod', name, {}, { namespace, labels: { app: 'web' } });
+  const pods = [pod('a', 'default'), pod('b', 'default'), pod('c', 'shop')];
+  vi.stubEnv('KUBECONFIG', (await startFakeCluster(pods)).kubeconfig);
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod' });
+
+  await expect.poll(() => hoverOf(client, '-A')).toContain('3 Pods in all namespaces');
+  await expect.poll(() => hoverOf(client, '--context prod')).toContain('2 Pods in default');
+  expect(await hoverOf(client, '')).toContain('2 Pods in default');
+  expect(await hoverOf(client, '--context eu -A')).not.toMatch(/\d Pods/);
+  expect(await hoverOf(client, '-n "$1"')).not.toMatch(/\d Pods/);
+
+  expect(await offersOf(client, '')).toEqual([expect.stringContaining('2 Pods')]);
+  expect(await offersOf(client, '--context eu -A')).toEqual([]);
+  expect(await offersOf(client, '-n "$1"')).toEqual(['not counted']);
+});
+
+it('counts in default on a snapshot, as for a query file', async () => {
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path: resolve('samples/shop.db') });
+  await expect.poll(() => hoverOf(client, '')).toContain('Pods in default');
+});
