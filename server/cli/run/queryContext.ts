@@ -11,6 +11,12 @@ export async function readContextNamespace(source: Source): Promise<string | und
   return source.defaultNamespace;
 }
 
+/** The URL of the context's API server, if there is one. Contacts no server. */
+export async function readContextServer(source: Source): Promise<string | undefined> {
+  await source.readContext?.();
+  return source.serverUrl;
+}
+
 export function sourceName({ context, snapshot, endpoints }: ConnectionPlan): string {
   if (context !== undefined) return `the API server of ${contextLabel(context)}`;
 

@@ -123,6 +123,7 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
           ? {
               name: status.source.kubeconfig === undefined ? status.source.id : undefined,
               namespace: status.defaultNamespace,
+              server: status.endpoints[0],
             }
           : undefined;
       if (!worker.setContext(context)) return;

@@ -40,6 +40,7 @@ import { checkListOptions, type OptionProblem } from './checkListOptions';
 import { MATCH_CHOICES } from './choices';
 import type { ContinueSource, SemanticToken, QueryRequest } from './model';
 import type { QueryFileOptions } from './options';
+import { checkServer } from './otherServer';
 import {
   isTrueOption,
   valueSpan,
@@ -79,6 +80,7 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
   const diagnostics = parsed.diagnostics.map((each) =>
     each.reason === 'callerOnly' ? { ...each, message: `${each.message} ${uses}` } : each,
   );
+  append(diagnostics, checkServer(parsed.server, context.options, uses));
   const target =
     parsed.resource && resolveQueryResource(parsed.resource, context.options, diagnostics);
   const namespace = checkNamespace(parsed, target, context.options, diagnostics);

@@ -106,7 +106,7 @@ export interface Query {
   readonly changesTarget?: true;
   /** Why a run of the file stops before it: the line of an earlier query ends with such a command. */
   readonly stopReason?: string;
-  /** The warnings about unknown fields and flags such as `--as`, without which the query may read something else. */
+  /** What a run leaves out that may change the rows, such as `--as`, `--sort-by` or a URL's server. */
   readonly warnings?: readonly string[];
 }
 

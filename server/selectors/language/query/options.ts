@@ -17,6 +17,8 @@ export interface OpenContext {
   /** Undefined if it is not in the default kubeconfig, so that no query can name it. */
   readonly name: string | undefined;
   readonly namespace: string | undefined;
+  /** The URL of its API server, once it is known. */
+  readonly server?: string | undefined;
 }
 
 export interface QueryFileOptions {
@@ -25,6 +27,8 @@ export interface QueryFileOptions {
   readonly context?: OpenContext | undefined;
   /** What the queries run on, such as `the snapshot a.db`. */
   readonly source?: string;
+  /** The URL of the API server that they run on. Otherwise that of `context`. */
+  readonly server?: string | undefined;
   /** Storage root, for prefixes; `/registry` when absent. */
   readonly root?: string;
   /**

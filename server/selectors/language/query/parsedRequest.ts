@@ -72,6 +72,8 @@ export interface ParsedRequest
   /** Undefined if the resource cannot be parsed; a diagnostic says why. */
   readonly resource: RequestedResource | undefined;
   readonly options: QueryOptions;
+  /** The part of a URL before its API path. May be empty. */
+  readonly server?: MappedText;
   readonly allNamespaces?: boolean;
   /** Without a namespace it reads the current one, as kubectl does, instead of all. */
   readonly usesCurrentNamespace?: boolean;

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import { pastedRequests } from '#test/reports/pastedRequests';
-import { looksLikeMessage, looksLikeRequest } from '../../../../webview/panel/query/paste';
+import {
+  looksLikeMessage,
+  looksLikeRequest,
+  takesOver,
+} from '../../../../webview/panel/query/paste';
 
 it.each([
   ...pastedRequests,
@@ -43,4 +47,17 @@ it.each([
   'Error from server (Expired): too old resource version: 5 (9)',
 ])('takes over the paste of the message %s', (text) => {
   expect(looksLikeMessage(text)).toBe(true);
+});
+
+it.each([
+  ['failed to list orders', ['.resource']],
+  ['get pods', ['.resource']],
+  ['pods -n shop', ['.resource', '.filter']],
+  ['list pods', ['.resource', '.filter', '.text-filter']],
+  ['$ list pods', ['.resource', '.filter', '.text-filter']],
+  ['me@box:~$ kubectl get pods', ['.resource', '.filter', '.text-filter']],
+  ['pods', []],
+])('keeps %s out of the fields %j', (text, expected) => {
+  const fields = ['.resource', '.filter', '.text-filter'];
+  expect(fields.filter((field) => takesOver(text, (asked) => asked === field))).toEqual(expected);
 });
