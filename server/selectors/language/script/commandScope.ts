@@ -30,6 +30,7 @@ export function inCommandScope(
 
   const namespace = flags.uses.findLast(({ flag }) => flag.value === 'namespace')?.value?.text;
   if (!namespace) return { ...inCluster, namespace: 'default', usesContextNamespace: true };
+
   return hasUnknown(namespace)
     ? { ...inCluster, isScopeUnknown: true }
     : { ...inCluster, namespace };
