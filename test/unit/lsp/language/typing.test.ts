@@ -272,6 +272,13 @@ describe('offers on a cluster', () => {
     ]);
   });
 
+  it('have the same built-in resources in a URL', async () => {
+    const { list } = await startEditor(true);
+    const resources = async (): Promise<unknown[]> =>
+      (await list('query', 'GET /api‸')).items.map(({ label }) => label.split('/').at(-1)).sort();
+    await expect.poll(resources).toEqual(SERVED.map(({ resource }) => resource).sort());
+  });
+
   it('keep the resources that every cluster has, if the discovery of their group fails', async () => {
     const { offers } = await startEditor(true, { failedGroup: 'networking.k8s.io' });
     await expect.poll(() => offers('kubectl get widg')).not.toEqual([]);
