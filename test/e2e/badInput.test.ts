@@ -19,11 +19,17 @@ const files = {
 };
 
 let etcd: DemoEtcd | undefined;
-/** The etcd named `held` answers no read until this promise resolves. */
+/** The etcd named `held` answers no page of a list until this promise resolves. */
 let held: Promise<void> | undefined;
 
+/** Whether the newest call reads a list's page, and not the sample before it. */
+function readsPage(): boolean {
+  const { limit = 0n } = (etcd?.calls.at(-1)?.request ?? {}) as { limit?: bigint };
+  return limit >= 500n;
+}
+
 async function prepare() {
-  etcd = await startDemoEtcd({ onCall: (method) => (/Range/.test(method) ? held : undefined) });
+  etcd = await startDemoEtcd({ onCall: () => (readsPage() ? held : undefined) });
   for (const [key, value] of pods(2000)) etcd.store.put(Buffer.from(key), Buffer.from(value));
   const connections = [{ name: 'held', endpoints: [etcd.endpoint] }];
   return { settings: { 'etcdList.demoPods': 2000, 'etcdList.connections': connections } };

@@ -711,6 +711,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       button.click();
     });
     await panel.button('Stop').waitFor();
+    await until(() => fetchAll.isDisabled());
     const focused = () => panel.page.evaluate(() => document.activeElement?.id);
     expect(await focused()).toBe('');
     await panel.page.evaluate(() => window.dispatchEvent(new FocusEvent('focus')));
