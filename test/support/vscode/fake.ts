@@ -87,6 +87,7 @@ export const window = {
   createTreeView: call(),
   createWebviewPanel: call(),
   onDidChangeActiveTextEditor: event(),
+  onDidChangeTextEditorSelection: event(),
   onDidCloseTerminal: event(),
   registerTreeDataProvider: registration(),
   registerWebviewPanelSerializer: registration<[type: string, vscode.WebviewPanelSerializer]>(),

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { QueryFile } from '#selectors/language/query/queryFile';
+import { completionItems } from '#selectors/language/stored/completionItems';
 import { spot as spotIn } from './support';
 
 const spot = (text: string) => spotIn(text);
@@ -232,4 +234,15 @@ describe('completion context in a YAML query', () => {
     const text = 'name: a\nresource: pods\nlimit: 5\n---\nresource: pods\ncontinue: "|"\n';
     expect(yaml(text)).toMatchObject({ choices: ['{{a.continue}}'], encoding: 'yamlDouble' });
   });
+});
+
+it.each([
+  ['', 'labelSelector='],
+  ['&limit=5', 'labelSelector='],
+  ['=app', 'labelSelector'],
+])("completes a URL's parameter before %j as %s", (behind, wanted) => {
+  const typed = 'GET /api/v1/pods?labelS';
+  const context = new QueryFile(typed + behind).completionContextAt(typed.length);
+  const known = { index: undefined, namespaces: [], customResources: [] };
+  expect(completionItems(context!, known).items[0]?.edit.text).toBe(wanted);
 });
