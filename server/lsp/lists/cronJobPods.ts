@@ -1,8 +1,9 @@
 /** Finds the Pods of a CronJob through the Jobs that it owns. */
 import { cellText } from '#common/text/escape';
-import { storedMembers } from '#engine/kube/decode/object';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
-import { listAt, textAt } from '#engine/lists/targets/jsonFields';
+import { toPrintable } from '#engine/kube/print/printable';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { readOwnPages } from '#engine/sources/ownPages';
 import type { Source } from '#engine/sources/source';
 import { defaultQuery, type Link } from '#protocol/model';
@@ -16,7 +17,7 @@ export async function cronJobPodsLink(
   signal: AbortSignal,
 ): Promise<Link> {
   const { namespace, name } = cronJob.metadata;
-  const uid = textAt(storedMembers(cronJob), 'metadata', 'uid');
+  const uid = textAt(readMetadata(cronJob), 'uid');
   const query = { ...defaultQuery, resource: 'jobs.batch', namespace, resourceVersion: revision };
   const list = await source.prepare(toListRequest(query), { signal, notice: () => undefined });
   const { store } = await source.open(list, { signal, metadataOnly: true });
@@ -35,7 +36,13 @@ export async function cronJobPodsLink(
   return { query: { ...defaultQuery, resource: 'pods', namespace, labelSelector } };
 }
 
+/** All of the metadata, whatever the encoding is. `object.metadata` lacks the owners. */
+function readMetadata(object: StoredObject): JsonValue | undefined {
+  const options = { key: new Uint8Array(), modRevision: 0n, dropsManagedFields: true };
+  return valueAt(toPrintable(object, options).value, 'metadata');
+}
+
 function hasOwner(job: StoredObject, uid: string): boolean {
-  const owners = listAt(storedMembers(job), 'metadata', 'ownerReferences');
+  const owners = listAt(readMetadata(job), 'ownerReferences');
   return owners.some((owner) => textAt(owner, 'uid') === uid);
 }

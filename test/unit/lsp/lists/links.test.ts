@@ -1,9 +1,11 @@
 /** The queries of an object's links return the objects that they promise. */
+import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { expect, it } from 'vitest';
 import type { LinkName } from '#protocol/messages/links';
 import type { ListQuery } from '#protocol/model';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
+import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
 import { connectTo, list, rowsOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
@@ -129,6 +131,24 @@ it('lists the Pods of the Jobs that a CronJob owns, now or at an earlier revisio
   const params = { key: row!.key, resource: 'cronjobs', revision: '', reveal: false };
   const { links } = await client.request('etcdList/openObject', params);
   expect(links?.pods).toEqual({ needsJobs: true });
+});
+
+it("finds a CronJob's Jobs that are stored as protobuf", async () => {
+  const owner = { apiVersion: 'batch/v1', kind: 'CronJob', name: 'a', uid: 'c', controller: true };
+  const stored = [
+    ['cronjobs', 'CronJob', { name: 'a', uid: 'c' }],
+    ['jobs', 'Job', { name: 'sweep-all-1', ownerReferences: [owner] }],
+  ] as const;
+  const { follow } = await connected((etcd) => {
+    putObjects(etcd);
+    for (const [resource, kind, metadata] of stored) {
+      const raw = new BinaryWriter().tag(1, WireType.LengthDelimited);
+      raw.bytes(encodeObjectMeta({ ...metadata, namespace: 'shop' }));
+      const key = Buffer.from(`/registry/${resource}/shop/${metadata.name}`);
+      etcd.store.put(key, encodeEnvelope('batch/v1', kind, raw.finish()));
+    }
+  });
+  expect(await follow('cronjobs', 'pods')).toEqual(['sweep-all-1-a']);
 });
 
 it("follows the links of the demo's objects, which are stored as protobuf", async () => {
