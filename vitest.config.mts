@@ -78,7 +78,7 @@ const onCluster = (release: string): Options => ({
 
 /** What the API server's release does not change: kubeconfigs, kustomize, our requests and samples, and a second front end. */
 const sameOnEveryRelease = [
-  'test/cluster/{changedKubeconfig,contexts,estimates,footprint,kustomize,sourcesInEditor}.test.ts',
+  'test/cluster/{changedKubeconfig,contexts,copiedCommands,estimates,footprint,kustomize,sourcesInEditor}.test.ts',
 ];
 
 /** Needs the newest API server, for RangeStream. */

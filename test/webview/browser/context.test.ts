@@ -247,11 +247,12 @@ describe.skipIf(noBrowser)('the panel', () => {
       await firstPage(panel);
       await panel.button('Copy').click();
       expect(await menuItems()).toEqual([
-        expect.stringMatching(/^As kubectl\s*all pages$/),
+        'As kubectl',
         'As kubectl --raw',
         'As API path',
         'As etcd-list',
       ]);
+      await panel.page.getByRole('menuitem', { name: 'As kubectl all pages' }).waitFor();
       await panel.page.keyboard.press('Escape');
       await panel.button('Export').click();
       await panel.page.getByRole('menuitem', { name: /^Request log/ }).click();
