@@ -36,4 +36,4 @@ export const PARAMETER_CHOICES: readonly CompletionChoice[] = [
   { text: 'sendInitialEvents', detail: 'for a watch' },
   { text: 'timeoutSeconds', detail: 'timeout of the request' },
   { text: 'pretty', detail: 'indent the output' },
-].map((choice) => ({ ...choice, suffix: '=' }));
+];

@@ -47,13 +47,7 @@ export class QueryFile extends CheckedQueryFile implements QueryDocument {
     if (start === undefined || offset < start) return this.startContext(offset);
 
     const place = this.checked.wordAt(offset);
-    if (place !== undefined) {
-      // A name that has its `=` gets no second one.
-      const hasSign = this.text.charAt(offset) === '=';
-      const choices =
-        place.place.choices?.map((it) => (hasSign ? { ...it, suffix: '' } : it)) ?? [];
-      return completionContext({ ...place.place, choices }, offset, place);
-    }
+    if (place !== undefined) return completionContext(place.place, offset, place);
 
     const context = this.startContext(offset);
 
