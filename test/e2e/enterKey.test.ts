@@ -38,6 +38,8 @@ interface Case {
   readonly start: string;
   readonly steps: readonly Step[];
   readonly end: string;
+  /** The end if Enter comes before the extension has seen the letters. */
+  readonly rushedEnd?: string;
 }
 
 const ENTER = { key: 'Enter' };
@@ -129,6 +131,14 @@ const CASES: readonly Case[] = [
     end: 'app: search\nenv: pro\n|',
   },
   {
+    name: 'rushed-gap.yaml',
+    above: SERVICE,
+    start: 'app: search\n    env:|',
+    steps: [' ', { row: 'production' }, 'pro\n'],
+    end: 'app: search\nenv: pro\n|',
+    rushedEnd: 'app: search\nenv: pro|',
+  },
+  {
     name: 'other-line.sh',
     above: `# elephant\n${GET}`,
     start: '|',
@@ -167,7 +177,7 @@ async function untilMarked({ page }: Workbench, row: string): Promise<void> {
 const unindented = (text: string): string => text.replaceAll(/\n +/g, '\n');
 
 describeVSCode(vscodeVersions, { name: 'enter', files, newWindow: false }, (workbench) => {
-  it.each(CASES)('types $name', async ({ name, above, start, steps, end }) => {
+  it.each(CASES)('types $name', async ({ name, above, start, steps, end, rushedEnd = end }) => {
     const code = workbench();
     const { keyboard } = code.page;
     const saved = (): string => readFileSync(join(code.folder.path, name), 'utf8');
@@ -190,6 +200,6 @@ describeVSCode(vscodeVersions, { name: 'enter', files, newWindow: false }, (work
     await keyboard.type('|');
     await keyboard.press('Control+S');
     await expect.poll(saved).toContain('|');
-    expect(unindented(saved())).toBe(unindented(above) + end);
+    expect([end, rushedEnd].map((it) => unindented(above) + it)).toContain(unindented(saved()));
   });
 });

@@ -231,6 +231,7 @@ describeVSCode(
       const code = workbench();
       const { keyboard } = code.page;
       const name = `enter-${setting}.yaml`;
+      const saved = () => readFileSync(join(code.folder.path, name), 'utf8');
       await code.openFile(name);
       await setEnter(code, setting);
       await code.page.locator('.editor-instance .view-lines').click();
@@ -242,9 +243,13 @@ describeVSCode(
           await keyboard.press('Escape');
           await code.page.locator('.suggest-widget').waitFor({ state: 'hidden' });
         }
+        if (setting === 'on' && isOurs) {
+          // Saving waits for the extension, which has then seen the letters, also on a busy machine.
+          await keyboard.press('Control+S');
+          await expect.poll(() => saved().trimEnd().split('\n').at(-1)).toBe(line);
+        }
         await keyboard.press('Enter');
       }
-      const saved = () => readFileSync(join(code.folder.path, name), 'utf8');
       await code.page.keyboard.press('Control+S');
       await expect.poll(saved).toBe(TYPED);
       await code.page.keyboard.press('Control+A');

@@ -28,6 +28,7 @@ export const Location = classWith('uri', 'range');
 export const MarkdownString = classWith('value');
 export const McpStdioServerDefinition = classWith('label', 'command', 'args', 'env', 'version');
 export const DocumentLink = classWith('range', 'target');
+export const SnippetString = classWith('value');
 export const TabInputText = classWith('uri');
 export const TabInputWebview = classWith('viewType');
 export const ThemeColor = classWith('id');

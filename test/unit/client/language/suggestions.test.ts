@@ -9,6 +9,7 @@ vi.mock('vscode', () => import('#test/vscode/fake'));
 const documentOf = (text: string) =>
   ({
     languageId: 'yaml',
+    lineAt: () => ({ text }),
     getText: ({ end }: Range) => text.slice(0, end.character),
   }) as unknown as TextDocument;
 const SCRIPT = documentOf('-l\tapp=web -n a');
@@ -100,3 +101,21 @@ it.each([
   ]);
   expect(list?.items.map(({ label }) => label)).toEqual(labels);
 });
+
+const inGap = (offer: string) => ({
+  value: `\${TM_CURRENT_LINE/^.{8}(.*).{7}$/\${1:-${offer}}/}`,
+});
+
+it.each([
+  ['web', true, 1, inGap('web')],
+  ['{{ $.Values.app }}', true, 1, inGap('{{ \\$.Values.app \\}\\}')],
+  ['web', false, 1, 'web'],
+  ['web', true, 2, 'web'],
+])(
+  'lets %j spare letters that were typed into its gap (preselected: %s, cursors: %i)',
+  async (insertText, preselect, cursors, wanted) => {
+    moveTo(CURSOR, SCRIPT, cursors);
+    const list = await ask(new Suggestions(), [{ label: 'a', insertText, preselect }]);
+    expect(list?.items[0]?.insertText).toEqual(wanted);
+  },
+);

@@ -54,6 +54,7 @@ async function completeAt(
     isIncomplete,
     first: all[0],
     endsLine: all[0]?.data === enterEndsLine,
+    fillsGap: all[0]?.preselect === true,
     afterTab: TextDocument.applyEdits(document, all[0] ? [all[0].textEdit as TextEdit] : []),
     commands: items.map(({ command }) => command?.command),
     labels: items.map(({ label }) => label),
@@ -374,6 +375,14 @@ describe('the first item, which Enter accepts', () => {
     service('\n    team: red\n    app:|'),
   ])('does not exist right after a colon: %j', async (text) => {
     expect((await completeAt(text, shopBeside)).labels).toEqual([]);
+  });
+
+  it.each([
+    ['', true],
+    ['s', false],
+  ])('is preselected only in a gap: %j', async (typed, fillsGap) => {
+    const text = service(`\n    app: ${typed}|`, 'name: shop');
+    expect(await completeAt(text, shopBeside)).toMatchObject({ fillsGap, endsLine: !fillsGap });
   });
 
   it('matches no typed colon', async () => {
