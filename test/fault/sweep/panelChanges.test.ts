@@ -68,7 +68,7 @@ const QUICK = [
 ];
 const GROWN = 'run on jobs, fetch all, the jobs grow';
 const LONGER = [
-  `${GROWN}, filter by a label?, run in larger pages?, reload?`,
+  ...['filter by a label', 'run in larger pages', 'reload'].map((name) => `${GROWN}, ${name}?`),
   'the jobs grow, run on jobs, next page, fetch all?, watch?, search in jobs?, run on jobs without a limit?',
   `${GROWN}, agree from now on, run again?, run again, decline from now on, run, reload, run on jobs, fetch all?`,
   'run on jobs, watch, the jobs grow, etcd is compacted, a Pod is added',

@@ -105,8 +105,12 @@ export async function makeMove(move: Move, editor: Editor, pods: Pods): Promise<
   await settle();
 
   const questions = editor.questions.slice(questionsBefore);
+
+  // One page is the user's own request, even if it has all large Pods.
+  const { run } = editor.state;
+  const isOneLongPage = run !== null && !run.follow && Number(run.query.limit) > LARGE_PODS;
   if (move.isChange) expect(questions, 'a running watch never asks').toEqual([]);
-  else if (!editor.hasAgreed) {
+  else if (!editor.hasAgreed && !isOneLongPage) {
     expect(sent!.bytes - bytesBefore, 'bytes read without consent').toBeLessThan(MAX_UNASKED_BYTES);
   }
 
