@@ -38,7 +38,7 @@ describe.skipIf(noBrowser)("a row's links", () => {
     await panel.page.getByRole('menuitem', { name: 'Show Events' }).press('Enter');
     await expect.poll(resource).toBe('events');
     expect(panel.host.called('links')).toMatchObject([{ row: { name: 'nginx-000003' } }]);
-    expect(await filter()).toBe('');
+    await expect.poll(filter).toBe('');
     await panel.page.getByText('1 of 8 rows').waitFor({ state: 'detached' });
     await panel.settled();
     await keyboard.press('Alt+ArrowLeft');

@@ -19,8 +19,10 @@ export interface KeyRange {
   /** Undefined until etcd has sent a count. */
   readonly unread: number | undefined;
   readonly matched: number;
-  /** Keys that were fetched again, since a page left them unused or was interrupted. */
+  /** Keys that one page left unused, and that a later page fetched again. */
   readonly refetched: number;
+  /** Keys of the interrupted pages that were started over. Absent if none. */
+  readonly discarded?: number;
   /** The keys that each request evaluated, in order. */
   readonly steps: readonly number[];
 }
@@ -102,12 +104,15 @@ export function keyRangeOf(run: Run): KeyRange | undefined {
 
   if (end === 0) return undefined;
 
+  const fetched = sum(reads.map(({ keys }) => keys));
+  const discarded = sum(listReads(run).map(({ keys }) => keys)) - fetched;
   return {
     evaluated,
     unused: reach - evaluated,
     unread: end === undefined ? undefined : Math.max(0, end - reach),
     matched: sum(reads.map(({ matched }) => matched)),
-    refetched: sum(listReads(run).map(({ keys }) => keys)) - reach,
+    refetched: fetched - reach,
+    ...(discarded > 0 && { discarded }),
     steps,
   };
 }

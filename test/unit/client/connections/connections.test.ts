@@ -427,6 +427,7 @@ describe('Connections', () => {
     ['dev>live +dev page dev>new', 'new'],
     ['page -dev +dev', 'dev (removed)'],
     ['-dev +dev page', 'dev'],
+    ['page prod>live', 'dev'],
   ])('finds the connection of a page after %s under %s', async (steps, expected) => {
     const { service, newName, connections } = setup(() => connected);
     let page: SourceId = etcd('');

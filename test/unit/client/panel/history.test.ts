@@ -145,4 +145,5 @@ it('keeps the runs of a renamed etcd apart from those of the etcd that took its 
     { connection: 'prod', source: { kind: 'context', id: 'prod' } },
     { connection: 'live', source: { id: 'live' } },
   ]);
+  expect(history.entries()[0]?.source).toEqual(source);
 });

@@ -110,7 +110,7 @@ describe('the strip of keys', () => {
     for (const run of [stopped, resumed]) {
       expect(keyRangeOf(run)).toMatchObject({ evaluated: 100, unread: 900 });
     }
-    expect(keyRangeOf(resumed)?.refetched).toBe(100);
+    expect(keyRangeOf(resumed)).toMatchObject({ refetched: 0, discarded: 100 });
   });
 });
 

@@ -78,9 +78,13 @@ function ticksOf({ steps }: KeyRange, whole: number): number[] {
   });
 }
 
-function keyParts({ evaluated, unused, unread, refetched }: KeyRange, run: Run): Part[] {
+function keyParts(range: KeyRange, run: Run): Part[] {
+  const { evaluated, unused, unread, refetched, discarded } = range;
   const unusedName = run.phase === 'done' ? 'not needed' : 'not evaluated';
-  const again = refetched > 0 ? ` (${thousands(refetched)} fetched again)` : '';
+  const extras: string[] = [];
+  if (refetched > 0) extras.push(`${thousands(refetched)} fetched again`);
+  if (discarded) extras.push(`${thousands(discarded)} more in interrupted pages`);
+  const again = extras.length > 0 ? ` (${extras.join(', ')})` : '';
   return [
     { kind: 'fetched', size: evaluated, label: `${thousands(evaluated)} evaluated${again}` },
     { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${unusedName}` },

@@ -13,7 +13,7 @@ const canTake = (element: HTMLElement): boolean =>
   element.isConnected && !element.hasAttribute('disabled') && element.closest('[hidden]') === null;
 
 /** The parts of the page whose buttons continue a list. */
-const READS_ON = '.footer, .run-token, .failure';
+const READS_ON = '.footer, .run-token';
 
 /** The rows, and the open tab in case it hides them. */
 const resultStops = (): (HTMLElement | null)[] =>
