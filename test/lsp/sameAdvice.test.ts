@@ -39,7 +39,7 @@ it("tells the extension who sends a query, for the panel's Run", async () => {
   await client.notify('textDocument/didOpen', { textDocument });
   const file = await client.request('etcdList/queries', { uri });
   const clients = file?.queries.map((query) => query.client);
-  expect(clients).toEqual([{ isKubectl: true, toEnd: true }, undefined]);
+  expect(clients).toEqual([{ isKubectl: true, toEnd: true, asksTable: true }, undefined]);
 });
 
 it.each([

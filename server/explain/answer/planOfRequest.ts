@@ -3,8 +3,9 @@ import { isKeyPrefix } from '#common/text/keyPrefix';
 import { pluralKind } from '#engine/kube/resources/pluralKind';
 import { findResource } from '#engine/kube/resources/resources';
 import type { CostPlan } from '#protocol/costs/costPlan';
-import type { KnownObjects, RequestCost } from '#explain/cost/model';
+import type { KnownObjects, RequestCost, SentCost } from '#explain/cost/model';
 import type { CostedPlan } from '#explain/cost/plan';
+import { askedFormat } from '#explain/cost/sizes';
 import { toAmount, yourServer } from './yourLane';
 
 /** Undefined for a request that is no list of an API server, such as a get, a watch or a prefix. */
@@ -17,11 +18,12 @@ export function planOfRequest(
   if (!isList || isKeyPrefix(asked.resource)) return undefined;
 
   // A simulation that stopped early has only minimums.
-  const { objects, json } = isPartial ? {} : sent;
+  const { objects, [askedFormat(asked)]: bytes }: SentCost = isPartial ? {} : sent;
   const got = {
     ...(objects && { rows: toAmount(objects) }),
     ...(requests && !isPartial && { pages: toAmount(requests) }),
-    ...(json && { bytes: toAmount(json) }),
+    ...(bytes && { bytes: toAmount(bytes) }),
+    ...(asked.asksTable && { form: 'table' as const }),
     ...(kind === 'list' && limit > 0 && { limit }),
   };
   const { kind: one, resource = '' } = findResource(asked.resource)?.resource ?? {};

@@ -21,6 +21,8 @@ export interface ExplainRequest
   readonly watch: boolean;
   /** kubectl builds the request from its flags, so advice names them. */
   readonly isKubectl?: boolean;
+  /** kubectl asks for a table, whose rows come with only the objects' metadata. */
+  readonly asksTable?: boolean;
   /** A script's loop sends the same request in each pass. */
   readonly isSameInLoop?: boolean;
   /** Only for a watch; undefined if the request does not say. */

@@ -1,17 +1,19 @@
 /** Carries what only a query's file knows through the panel to the explanation. */
 import { isBuiltByKubectl, type ExplainRequest } from '#explain/ways/explainRequest';
+import { isTableRequest } from '#explain/ways/isTableRequest';
 import type { Query, QueryRequest } from '#selectors/language/query/model';
 import type { FileContext, QueryClient } from '#protocol/queries/queryToExplain';
 
 /** `request` is the query's own, or the one that a server would refuse. `text` is the query's file. */
 export function fileContextOf(request: QueryRequest, query: Query, text: string): FileContext {
   const { continue: from, watch } = request;
-  const client = clientOf(request, isBuiltByKubectl(query, text));
+  const client = clientOf(request, query, text);
   const continues = from.kind === 'query' ? from.name : null;
   return { continues, isWatch: watch, ...(client && { client }) };
 }
 
-function clientOf(request: QueryRequest, isKubectl: boolean): QueryClient | undefined {
+function clientOf(request: QueryRequest, query: Query, text: string): QueryClient | undefined {
+  const isKubectl = isBuiltByKubectl(query, text);
   const { paging, isSorted, printsPart, followedBy } = request;
   const toEnd = paging === 'toEnd';
   if (!isKubectl && !toEnd) return undefined;
@@ -21,6 +23,7 @@ function clientOf(request: QueryRequest, isKubectl: boolean): QueryClient | unde
     toEnd,
     ...(isSorted && { isSorted }),
     ...(printsPart && { printsPart }),
+    ...(isTableRequest(query, text) && { asksTable: true }),
     ...(followedBy && { followedBy }),
   };
 }

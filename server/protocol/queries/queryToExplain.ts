@@ -14,6 +14,8 @@ export const QueryClient = record({
   isSorted: v.exactOptional(v.literal(true)),
   /** kubectl prints only names or fields, as with `-o name`. */
   printsPart: v.exactOptional(v.literal(true)),
+  /** kubectl asks for a table, and not for whole objects. */
+  asksTable: v.exactOptional(v.literal(true)),
   /** What kubectl does after the list. */
   followedBy: v.exactOptional(oneOf(['watch', 'deletes'])),
 });

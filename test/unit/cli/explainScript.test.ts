@@ -408,11 +408,11 @@ it('says that a watch from a resourceVersion may get 410, and one from now does 
   );
 });
 
-it('does not call -o name an ignored flag, since it changes the advice', async () => {
+it('does not call -o an ignored flag, since it changes the price', async () => {
   const warning = async (format: string): Promise<string> =>
     (await runCommand(['explain', `kubectl get secrets -A -o ${format}`])).stderr;
   expect(await warning('name')).toBe('');
-  expect(await warning('wide')).toContain('--output has no effect');
+  expect(await warning('wide')).toBe('');
 });
 
 it('does not take one indented command below a title for a Makefile', async () => {

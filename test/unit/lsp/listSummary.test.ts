@@ -10,6 +10,7 @@ import { gatherFacts } from '#explain/facts/gatherFacts';
 import { request } from '../selectors/language/query/support';
 
 const NGINX = 'list pods -l app=nginx --limit=100 --follow';
+const TABLE = 'kubectl get pods -A';
 const cache = { watchCache: { evaluated: 20_000, returned: 100 }, otherLists: 0 };
 const etcd = { requests: 7, fetched: 12_700, evaluated: 9901, returned: 100 };
 
@@ -32,7 +33,7 @@ function afterRun(
     Object.entries(counts).map(([name, keys]) => [name, { keys, bytes: undefined, origin }]),
   );
   const facts = { ...gatherFacts([{ origin, version }]), stored };
-  const asked = explainRequestOfQuery(request(query)!);
+  const asked = { ...explainRequestOfQuery(request(query)!), asksTable: query === TABLE };
   const served: ServedTotal = {
     servedBy: 'apiServer',
     requests: 1,
@@ -65,6 +66,12 @@ describe('the counts', () => {
     expect(costs[3]?.text).toMatch(/^takes ~?3 seats/);
     expect(figures).toEqual({ etcdKeys: '0', scanned: '20,000', sent: '350.0 kB' });
     expect(cheaper.find(({ name }) => name === 'protobuf')?.sent).toMatch(/^~2\d0 kB$/);
+  });
+
+  it("have the size of kubectl's table if kubectl asks for one, and not that of the run", () => {
+    const { answer, figures } = afterRun(TABLE, { counts: cache, continue: '' });
+    expect(answer).toMatch(/It sends 100 Pods \(.* as a table\)/);
+    expect(answer).toContain(`(${figures?.sent} as`);
   });
 
   it('come from the worked-out pages without counters', () => {

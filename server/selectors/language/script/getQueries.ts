@@ -2,7 +2,7 @@
 import { scriptWord } from '#common/shell/shellWord';
 import { findResource } from '#engine/kube/resources/resources';
 import type { FlagUse, ParsedFlags } from '../shell/flags';
-import { PARTIAL_OUTPUT } from '../shell/kubectlFlags';
+import { asksForTable, PARTIAL_OUTPUT } from '../shell/kubectlFlags';
 import { textOf } from './scriptCommands';
 import { hasUnknown, replaceUnknown, SOME_FLAGS } from './scriptVariables';
 
@@ -41,7 +41,7 @@ export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQ
   if (names.some(mayBeFlags)) return MAY_BE_FLAGS;
 
   const valueOf = (name: string): string =>
-    flags.findLast(({ flag }) => flag.name === name)?.value?.text ?? '';
+    uses.findLast(({ flag }) => flag.name === name)?.value?.text ?? '';
   if (/(?:^|,)[^,=]*[\ue000\ue001]/.test(valueOf('field-selector'))) {
     return { whyNot: 'its field is a variable, and may have an index' };
   }
@@ -55,8 +55,9 @@ export function queriesOfGet({ uses, operands, diagnostics }: ParsedFlags): GetQ
   const rest = flags.filter((use) => !isIgnored(use)).map(flagText);
 
   // Only the kind of output matters, and a template may have variables.
-  const output = uses.findLast(({ flag }) => flag.name === 'output')?.value?.text ?? '';
-  if (verb === 'get' && PARTIAL_OUTPUT.test(output)) rest.push('--output=name');
+  const isGet = verb === 'get';
+  if (isGet && PARTIAL_OUTPUT.test(valueOf('output'))) rest.push('--output=name');
+  else if (!isGet || !asksForTable(uses)) rest.push('--output=json');
 
   const queries = targetsOf(resource, names).map((target) =>
     ['kubectl', 'get', ...target, ...rest]

@@ -10,6 +10,7 @@ import {
   requestFlag,
   type ShellFlag,
   type FlagNames,
+  type FlagUse,
   type FlagValue,
 } from './flags';
 
@@ -17,6 +18,14 @@ const WATCH_FLAGS: readonly string[] = ['watch', 'watch-only', 'output-watch-eve
 
 /** The values of `--output` that print a part of each object. Unlike the table, they ask for all of it. */
 export const PARTIAL_OUTPUT = /^(?:name|jsonpath|custom-columns|go-template)/;
+
+/** Whether `kubectl get` has the server print its table. */
+export function asksForTable(uses: readonly FlagUse[]): boolean {
+  const valueOf = (name: string): string =>
+    uses.findLast(({ flag }) => flag.name === name)?.value?.text ?? '';
+  const isTable = ['', 'wide'].includes(valueOf('output')) && valueOf('template') === '';
+  return isTable && !/^[0fF]/.test(valueOf('server-print'));
+}
 
 export const RUNS_FIRST_LIST = 'A query file runs only the first list of a watch.';
 const FILES = 'Files are not supported: name a resource.';

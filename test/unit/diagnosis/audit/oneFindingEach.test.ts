@@ -78,7 +78,10 @@ it('has audit IDs of the writes that a webhook let through unchecked', async () 
   const more = { stated: reasonOfAnnotation(key, 'guard.example.com') };
   const { findings } = (await auditHabits([writes(0, 60), writes(60, 121, { more })])).report;
   expect(findings).toMatchObject([
-    { auditIDs: [60, 90, 120].map((second) => `till update ${MAPS}/state ${second}`) },
+    {
+      figures: ['61 writes passed unchecked'],
+      auditIDs: [60, 90, 120].map((second) => `till update ${MAPS}/state ${second}`),
+    },
   ]);
 });
 
@@ -94,6 +97,7 @@ it('has one finding for refused evictions that also slow the server', async () =
   const { findings, episodes } = (await auditHabits([writes(0, END, { ms }), evictions])).report;
   expect(findings.map(({ program }) => program)).toEqual(['drainer', 'etcd']);
   expect(episodes.map((each) => each.findings[0])).toEqual([0, 0]);
+  expect(episodes.map(({ cause }) => cause).join('\n')).toMatch(/^drainer.*; also probably etcd$/m);
 });
 
 it('puts a client that began before a guess that names nothing, and a habit after it', async () => {
@@ -116,4 +120,14 @@ it('puts a client that began before a guess that names nothing, and a habit afte
   const card = guess && findingOf(guess);
   expect(card?.figures).toEqual(guess?.figures);
   expect(card?.evidence.join().toLowerCase()).toContain(guess?.contrast?.text.toLowerCase());
+});
+
+it('keeps the heavier client first if no guess needs a better lead', async () => {
+  const request = 'list /api/v1/pods';
+  const { report } = await auditHabits([
+    ...atRest(END),
+    { program: 'early', request, every: 0.25, ms: 200, to: 200 },
+    { program: 'late', request, every: 1, ms: 200, from: 300, to: 400 },
+  ]);
+  expect(report.findings.map(({ program }) => program)).toEqual(['early', 'late']);
 });

@@ -29,14 +29,17 @@ describe('a kubectl get of a script', () => {
     ["echo dock | xargs -n 1 sh -c 'kubectl get pods -n $0'", [IN_UNKNOWN]],
     ['kubectl get pods -n {{ space }}', [IN_UNKNOWN]],
     ['kubectl get --raw "/api/v1/namespaces/$1/pods"', ['--raw=/api/v1/namespaces/UNKNOWN/pods']],
-    ['kubectl events -A --types=Warning', ['events --all-namespaces']],
+    ['kubectl events -A --types=Warning', ['events --all-namespaces --output=json']],
     [
       'kubectl -n dock events --for "po/$1"',
       [
-        'events --namespace=dock --field-selector=involvedObject.kind=Pod,involvedObject.name=UNKNOWN',
+        'events --namespace=dock --field-selector=involvedObject.kind=Pod,involvedObject.name=UNKNOWN --output=json',
       ],
     ],
-    ['kubectl events --for "$1"', ['events --field-selector=involvedObject.name=UNKNOWN']],
+    [
+      'kubectl events --for "$1"',
+      ['events --field-selector=involvedObject.name=UNKNOWN --output=json'],
+    ],
     ['kubectl events $more', [FLAGS]],
     ['"${KUBECTL[@]}" get pods', [FLAGS]],
     ['kubectl get "$1" -A', ['its resource is a variable']],
@@ -365,6 +368,6 @@ it('takes no function for a wrapper that only looks for kubectl', () => {
   expect(readScript(script, 'shellscript').otherLists).toEqual([]);
 });
 
-it('passes on no output format of kubectl events', () => {
-  expect(queries('kubectl events -o name')).toEqual(['events']);
+it('asks for whole objects for kubectl events, whatever its output format', () => {
+  expect(queries('kubectl events -o name')).toEqual(['events --output=json']);
 });
