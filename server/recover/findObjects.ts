@@ -23,7 +23,7 @@ import {
   lacksNamespace,
   readNamespace,
 } from './states/namespaceState';
-import { findNamesakes, findNotDeleted, findSuperseded } from './states/namesakes';
+import { findNamesakes, findNotDeleted, findSuperseded, mayHaveNamesake } from './states/namesakes';
 import { findOtherDeletions } from './states/otherDeletions';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
@@ -155,6 +155,7 @@ export async function findObjects(
     objects,
     named: target?.groupResource,
     notDeleted,
+    mayHaveNamesake: single && !isChosen && (await mayHaveNamesake(finder, single)),
     revision,
     replacedAt: own?.replacedAt,
     ownNamespace: own && { createdAt: finder.creationTime(own.kv) },

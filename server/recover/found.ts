@@ -123,6 +123,8 @@ export interface FoundObjects {
   readonly named?: Pick<ObjectName, 'group' | 'resource'> | undefined;
   /** Set unless an earlier state with other content was asked for. */
   readonly notDeleted?: NotDeleted | undefined;
+  /** The history may have an earlier object of the named one's name, where we did not search. */
+  readonly mayHaveNamesake?: boolean | undefined;
   /** The revision of a namespace's one state. */
   readonly revision?: number | undefined;
   /** Set if the objects are those of an earlier namespace: when an empty one replaced it. */

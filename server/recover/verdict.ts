@@ -3,7 +3,17 @@ import { BUILT_IN } from '#engine/kube/resources/resources';
 import type { Unsearched } from '#protocol/reports/history';
 import type { EarlierDeletion, FoundObjects, ObjectName } from './found';
 import type { RecoveryPlan } from './manifests/model';
-import { WORKLOADS } from './planRecovery';
+import { JOBS, WORKLOADS } from './planRecovery';
+
+/** Deleting one of these, or a custom resource, can delete a claim or a volume. */
+const KINDS_WITH_DISKS: readonly string[] = [
+  'Namespace',
+  'PersistentVolume',
+  'PersistentVolumeClaim',
+  'CustomResourceDefinition',
+  ...WORKLOADS,
+  ...JOBS,
+];
 
 export type Verdict =
   | 'complete'
@@ -30,12 +40,21 @@ export function judgeRecovery(search: Omit<FoundObjects, 'objects'>, plan: Recov
 }
 
 /** Whether a deleted claim or a replaced Secret may have gone unnoticed, since nobody agreed to a replay. */
-export function lacksConsent({
-  unsearchedEarlier,
-  otherDeletions,
-}: Pick<FoundObjects, 'unsearchedEarlier' | 'otherDeletions'>): boolean {
+export function lacksConsent(search: Omit<FoundObjects, 'objects'>): boolean {
+  const { unsearchedEarlier, otherDeletions, latestRevision, mayHaveNamesake } = search;
   const others = otherDeletions?.isCurrent === false ? otherDeletions.unsearched : undefined;
-  return [unsearchedEarlier, others].some((each) => each?.reason === 'notConfirmed');
+
+  // A kind without disks is whole without the other objects, so their recent deletions are enough.
+  const isUnread = others?.upTo === String(latestRevision);
+  const needsOthers = isUnread || mayOwnDisks(search) || mayHaveNamesake;
+  const needed = needsOthers ? [unsearchedEarlier, others] : [unsearchedEarlier];
+  return needed.some((each) => each?.reason === 'notConfirmed');
+}
+
+/** False only if the user named a built-in kind that owns no claims. */
+export function mayOwnDisks({ named }: Pick<FoundObjects, 'named'>): boolean {
+  const kind = named && builtInKindOf(named);
+  return kind === undefined || KINDS_WITH_DISKS.includes(kind);
 }
 
 /** The search that the user must allow before we can print anything. */

@@ -3,9 +3,8 @@ import { keepSlashes, programWord } from '#common/shell/shellWord';
 import { userShell } from '#common/shell/userShell';
 import { dns1123LabelErrors } from '#engine/kube/selectors/index';
 import type { Namesake, ObjectName } from '../found';
-import { JOBS, WORKLOADS } from '../planRecovery';
 import type { Recovery } from '../recover';
-import { builtInKindOf, isMissed, lacksConsent, lacksNeeded } from '../verdict';
+import { builtInKindOf, isMissed, lacksConsent, lacksNeeded, mayOwnDisks } from '../verdict';
 import { adviseRevision } from './lacks';
 import { labelled, listObjects, MAX_NAMED, recoverIntoNewFile, STEP, utcTime } from './wording';
 import type { AccountOptions, Item, Step } from './wording';
@@ -22,16 +21,6 @@ const OLD_LABELS =
 
 const KEPT_CONTENT =
   'An object that already exists keeps its content, even if someone else made it.';
-
-/** Deleting one of these, or a custom resource, can delete a claim or a volume. */
-const KINDS_WITH_DISKS: readonly string[] = [
-  'Namespace',
-  'PersistentVolume',
-  'PersistentVolumeClaim',
-  'CustomResourceDefinition',
-  ...WORKLOADS,
-  ...JOBS,
-];
 
 /** The first step, which sets the volumes to `Retain`. Undefined only if the recovery shows that no disk is at risk. */
 export function retainStep(recovery: Recovery, options: AccountOptions): Step | undefined {
@@ -100,10 +89,7 @@ function retainNamespace(name: string): Item {
 
 /** False only for a named built-in kind that owns no claims, in a namespace that still exists and has lost none. */
 export function mayLoseDisks({ search }: Recovery): boolean {
-  if (search.deletedNamespaces.length > 0 || lacksNeeded(search)) return true;
-
-  const kind = search.named && builtInKindOf(search.named);
-  return kind === undefined || KINDS_WITH_DISKS.includes(kind);
+  return search.deletedNamespaces.length > 0 || lacksNeeded(search) || mayOwnDisks(search);
 }
 
 function namespacesOf(recovery: Recovery, { query }: AccountOptions): string[] {

@@ -57,6 +57,14 @@ export async function findNotDeleted(
   return { ...name, createdAt: finder.creationTime(kv), mayHaveEarlier };
 }
 
+/** Whether `findNamesakes` could not search far enough to rule out an earlier object of this name. */
+export async function mayHaveNamesake(finder: StateFinder, { kv }: State): Promise<boolean> {
+  const created = Number(kv.createRevision);
+  if (created <= finder.window.oldest) return false;
+
+  return (await finder.timeline.deletions(rawKey(kv), created)).unsearched !== undefined;
+}
+
 /** The object without what the cluster chose for it, such as its uid and status. */
 function readContent(finder: StateFinder, { kv }: State): unknown {
   const { value, kind, isCustom } = finder.read(kv);

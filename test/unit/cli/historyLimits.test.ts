@@ -33,9 +33,9 @@ async function start(laterWrites: number) {
 it('needs --yes to replay many revisions', async () => {
   const history = await start(6000);
   const refused = await history('/app/gone');
-  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 500 + 2500 });
-  expect(refused.stderr).toMatch(/^warning: searched only the last 2,500 of 6,004 revisions\n/);
-  expect(refused.unsearched).toEqual({ upTo: '3505', revisions: 6004, reason: 'notConfirmed' });
+  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 500 + 4500 });
+  expect(refused.stderr).toMatch(/^warning: searched only the last 4,500 of 6,004 revisions\n/);
+  expect(refused.unsearched).toEqual({ upTo: '1505', revisions: 6004, reason: 'notConfirmed' });
   expect(refused.stderr).toContain('6,004 revisions of all keys. Use --snapshot, or --yes');
   expect(await history('/app/gone', '--yes')).toMatchObject({
     code: 0,
@@ -47,6 +47,29 @@ it('needs --yes to replay many revisions', async () => {
     code: 1,
     replayed: 500 + 2500 + 1500,
   });
+});
+
+it('needs no --yes for rarely changed keys, if the whole history is within the limit', async () => {
+  const history = await start(4900);
+  expect(await history('/app/gone')).toMatchObject({ code: 0, found: 2, replayed: 4904 });
+  expect(await history('/app/', '--deleted')).toMatchObject({ code: 0, found: 1, replayed: 4904 });
+  expect(await history('/busy/')).toMatchObject({ code: 0, found: 20, replayed: 500 });
+});
+
+it.each([
+  ['came and went', 600],
+  ['are too many to compare', 10_000],
+])('leaves room for rereads if the keys %s', async (what, count) => {
+  const { store, endpoint } = await startBusyEtcd(0);
+  const keys = Array.from({ length: count }, (_, n) => utf8(`/app/${n}`));
+  for (const key of keys) store.put(key, utf8('1'));
+  if (what === 'came and went') for (const key of keys) store.delete(key);
+  else store.compact(store.revision);
+  for (let n = 0; n < 30; n++)
+    store.putAll(utf8(`/busy/${n}`), Array<Uint8Array>(100).fill(utf8('1')));
+
+  const { stderr } = await runCommand(['history', '/app/', '--limit=0', '--endpoints', endpoint]);
+  expect(stderr).toContain('searched only the last 2,666 of');
 });
 
 it('says "no changes found" only after a complete search', async () => {

@@ -35,6 +35,8 @@ interface Past {
   readonly isSmall: boolean;
   /** The one key exists, so a replay can only add an earlier object of its name. That is rarely needed. */
   readonly exists: boolean;
+  /** Whether the keys have changed too rarely in the last `step` revisions to cause a reread. */
+  readonly isQuiet: (step: number) => Promise<boolean>;
 }
 
 export class ReplaySteps {
@@ -66,8 +68,16 @@ export class ReplaySteps {
     if (excess !== undefined && searched >= RECENT_STEP) return refuse('tooMany', excess);
 
     const wanted = Math.min(this.wantedStep(searched), past.revisions);
-    const unasked = longestStep(this.unaskedBudget());
-    if (this.isAgreed || wanted <= unasked) return wanted;
+    if (this.isAgreed) return wanted;
+
+    // After a short step, the whole history would no longer fit the limit.
+    const budget = this.unaskedBudget();
+    const isShortStep = wanted < past.revisions;
+    const fitsOnlyAlone = past.revisions <= budget && wanted + past.revisions > budget;
+    if (isShortStep && fitsOnlyAlone && (await past.isQuiet(past.revisions))) return past.revisions;
+
+    const unasked = await this.unaskedStep(Math.min(wanted, budget), searched);
+    if (wanted <= unasked) return wanted;
 
     // A search with a limit may end within what needs no consent. Any other asks first, to replay once.
     const gainsUnasked = unasked > searched;
@@ -79,6 +89,11 @@ export class ReplaySteps {
     if (this.isAgreed) return wanted;
 
     return gainsUnasked ? unasked : refuse('notConfirmed', longest);
+  }
+
+  /** A watch gives up once it has cost more than this. */
+  maxReplayed(): number {
+    return this.isAgreed ? MAX_REPLAYED : this.unaskedBudget();
   }
 
   /** Learns from a watch's cost whether the whole history is within the limit. */
@@ -100,8 +115,15 @@ export class ReplaySteps {
     const hasLimit = limit !== Infinity;
     if (hasLimit && searched < FIRST_STEP) return FIRST_STEP;
 
-    const mayEndSoon = hasLimit && keys.rangeEnd !== undefined && searched < RECENT_STEP;
+    const mayEndSoon = hasLimit && keys.rangeEnd !== undefined && searched <= RECENT_STEP / 2;
     return mayEndSoon || this.excess !== undefined ? RECENT_STEP : Infinity;
+  }
+
+  /** Only quiet keys get the `longest` step. Others must leave room for etcd's rereads. */
+  private async unaskedStep(longest: number, searched: number): Promise<number> {
+    const withRereads = longestStep(this.unaskedBudget());
+    const gains = longest > Math.max(withRereads, searched);
+    return gains && (await this.past.isQuiet(longest)) ? longest : withRereads;
   }
 
   /** The cost includes the earlier searches of the same recovery. */

@@ -42,6 +42,27 @@ it('counts what etcd rereads after a full batch that arrives in fragments', asyn
   expect(search.cost.replayedRevisions).toBe(firstWatch + secondWatch + reread);
 });
 
+it('leaves room for rereads on an etcd without progress, where it watches all keys', async () => {
+  const reader = await readerAt(4001);
+  const status = async (endpoint: string) => ({
+    ...(await reader.status(endpoint)),
+    version: '3.4.0',
+  });
+  const search = searchOfApp();
+  const { unsearched } = await searchLive(overriding(reader, { status }), search);
+  expect([unsearched?.upTo, search.cost.replayedRevisions]).toEqual([
+    '1501',
+    500 + 2500 + 1500 + 500,
+  ]);
+});
+
+it('gives up an unasked watch if keys that seemed quiet fill a batch', async () => {
+  const { watch } = scriptedWatches([{ steps: [batch(writes(2, 1001)), progress(4001n)] }]);
+  const search = { ...searchOfApp(), limit: Infinity };
+  const { unsearched } = await searchLive(overriding(await readerAt(4001), { watch }), search);
+  expect(unsearched).toEqual({ upTo: '4001', revisions: 4000, reason: 'notConfirmed' });
+});
+
 it.each(['arrives', 'is queued'])('keeps a watch while its reply %s', async (state) => {
   const scripted = scriptedWatches([{}, { steps: [progress(10n)] }]);
   let isQueued = state === 'is queued';
@@ -129,10 +150,18 @@ describe('a long past', () => {
   const existing = { keys: { key: utf8('/app/kept') }, onlyDeleted: false };
 
   it('is replayed only if the user agrees', async () => {
-    expect(await searchIn(6000)).toEqual(['notConfirmed', 500 + 2500]);
-    expect(await searchIn(6000, answer(false))).toEqual(['notConfirmed', 500 + 2500]);
-    expect(await searchIn(6000, answer(true))).toEqual([undefined, 500 + 2500 + 5000 + 6000]);
+    expect(await searchIn(6000)).toEqual(['notConfirmed', 500 + 4500]);
+    expect(await searchIn(6000, answer(false))).toEqual(['notConfirmed', 500 + 4500]);
+    expect(await searchIn(6000, answer(true))).toEqual([undefined, 500 + 4500 + 6000]);
     expect(await searchIn(6000, { confirmed: true })).toEqual([undefined, 500 + 5000 + 6000]);
+  });
+
+  it.each([
+    [4500, 500 + 4500],
+    [4501, 4501],
+    [5000, 5000],
+  ])('needs no consent for %i revisions that change other keys', async (revisions, replayed) => {
+    expect(await searchIn(revisions)).toEqual([undefined, replayed]);
   });
 
   it('is replayed once for a search without a limit, or for one key', async () => {
@@ -143,7 +172,7 @@ describe('a long past', () => {
 
   it('is offered once, and searched in part after a no', async () => {
     const ask = vi.fn(() => Promise.resolve(false));
-    expect(await searchIn(6000, { limit: Infinity, ask })).toEqual(['notConfirmed', 2666]);
+    expect(await searchIn(6000, { limit: Infinity, ask })).toEqual(['notConfirmed', 5000]);
     expect(ask).toHaveBeenCalledOnce();
   });
 
