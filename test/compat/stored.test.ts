@@ -76,6 +76,19 @@ it('history of a live etcd takes a selector and a limit, and counts its requests
   });
 });
 
+it('history --deleted marks an object that exists again, and keeps the newest first', async () => {
+  const { store, endpoint } = await startEtcd();
+  for (const name of ['lost', 'back']) {
+    putSecret(store, name);
+    store.delete(utf8(`/registry/secrets/web/${name}`));
+  }
+  putSecret(store, 'back');
+  const args = ['history', 'secrets', '-n', 'web', '--deleted', '-ojson'];
+  expect(jsonOf(await cli.run([...args, `--endpoints=${endpoint}`]))).toMatchObject({
+    changes: [{ name: 'back', existsAgain: true }, { name: 'lost' }],
+  });
+});
+
 it('history --prefix gives the size of a binary value on an etcd without Kubernetes', async () => {
   const etcd = await startDemoEtcd();
   onTestFinished(() => etcd.stop());

@@ -46,11 +46,7 @@ it.each([
   ['usage --exact', 2, /asks before it reads a database of unknown size/],
   ['history configmaps -n a --deleted', 1, /were not searched.*--yes/],
   ['history configmaps -n a --deleted --yes', 0, /lost/],
-  [
-    'recover configmap lost -n a',
-    1,
-    /^(?!.*older snapshot).*in the revisions that were searched.*--yes/,
-  ],
+  ['recover configmap lost -n a', 1, /^(?!.*older snapshot).*Did not search the history.*--yes/],
   ['recover configmap lost -n a --yes', 0, /name: lost/],
 ])('runs %s without the status', async (command, wantedCode, wantedText) => {
   const { code, text } = await run(command);
