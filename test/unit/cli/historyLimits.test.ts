@@ -72,6 +72,14 @@ it.each([
   expect(stderr).toContain('searched only the last 2,666 of');
 });
 
+it('succeeds after a partial search that found as many changes as the limit', async () => {
+  const { store, endpoint } = await startBusyEtcd(6000);
+  store.delete(utf8('/app/kept'));
+  const run = (limit: string) =>
+    runCommand(['history', '/app/', '--deleted', limit, '--endpoints', endpoint]);
+  expect([(await run('--limit=1')).code, (await run('--limit=2')).code]).toEqual([0, 1]);
+});
+
 it('says "no changes found" only after a complete search', async () => {
   const { endpoint } = await startBusyEtcd(6000);
   const words = ['history', '/app/never', '--limit=0', '--endpoints', endpoint];

@@ -55,7 +55,7 @@ export class ReplaySteps {
 
     // Nearly every revision of a cluster's etcd changes a key below its root.
     const expected = search.isWholeRoot ? worstReplay(revisions) : revisions;
-    if (expected > MAX_REPLAYED) this.excess = revisions > MAX_REPLAYED ? revisions : expected;
+    if (expected > MAX_REPLAYED) this.excess = expected;
   }
 
   /** How many revisions the next watch goes back, given the newest `searched` ones. Or else why there is none. */

@@ -50,10 +50,7 @@ it('leaves room for rereads on an etcd without progress, where it watches all ke
   });
   const search = searchOfApp();
   const { unsearched } = await searchLive(overriding(reader, { status }), search);
-  expect([unsearched?.upTo, search.cost.replayedRevisions]).toEqual([
-    '1501',
-    500 + 2500 + 1500 + 500,
-  ]);
+  expect([unsearched?.upTo, search.cost.replayedRevisions]).toEqual(['1501', 500 + 2500 + 1500]);
 });
 
 it('gives up an unasked watch if keys that seemed quiet fill a batch', async () => {
