@@ -7,7 +7,10 @@ import { parsePlainScalar } from './scalarValue';
 export const ADD_SPACE = 'Add a space after the colon.';
 
 /** A key and its colon, and a value that follows at once. A slash would begin the rest of a URL. */
-const KEY_AND_VALUE = /^([ \t]*[\w./-]+:)([^\s/:]\S*)/gm;
+const KEY_AND_VALUE = /^([ \t]*[\w./-]+:)([^\s/:]\S*(?:[ \t]+[^\s#]\S*)*)/gm;
+
+/** The key of a map of labels or annotations, perhaps with an anchor. */
+const LABELS_KEY = /(?:labels|annotations|selector|pairs):\s*(?:[#&]|$)/i;
 
 /**
  * The fix for each line of a span that begins like `app:web`. None if no line does. The value of a
@@ -36,7 +39,7 @@ function isBelowLabels(text: string, start: number): boolean {
     const indent = line.search(/[^\s-]/);
     return indent >= 0 && indent < column && line.charAt(indent) !== '#';
   });
-  return /(?:labels|selector|pairs):\s*(?:#|$)/i.test(parent ?? '');
+  return LABELS_KEY.test(parent ?? '');
 }
 
 /** How far to look back for the key of a map. */

@@ -114,6 +114,12 @@ describe('a colon without its space', () => {
     ],
     ['\n    version:1.0\n    app: web', '\n    version: "1.0"\n    app: web'],
     [' {version:1.0}', ' {version: "1.0"}'],
+    ['\n    version:1.0 beta', '\n    version: 1.0 beta'],
+    [' &s\n    app: web\n    version:1.0', ' &s\n    app: web\n    version: "1.0"'],
+    [
+      ' {app: web}\n  annotations:\n    a: b\n    port:80',
+      ' {app: web}\n  annotations:\n    a: b\n    port: "80"',
+    ],
     [' {app: web}\n  replicas:3', ' {app: web}\n  replicas: 3'],
   ])('also gets quotes where a label needs them: %j', (wrong, right) => {
     expect(fixed(service(wrong))).toBe(service(right));
