@@ -8,6 +8,7 @@ import { decodeText } from '#common/files/decodedText';
 import { localPath, withParents } from '#common/files/localPath';
 import { readAtOnce } from '#common/files/manifestFiles';
 import { objectScheme } from '#protocol/messages/storedObject';
+import type { Editor } from '../editor';
 import { WORKSPACE_LIMITS } from './workspaceFiles';
 
 /** The URI schemes that we check. Editors and extensions use any number of others for old versions. */
@@ -42,10 +43,15 @@ export class PastDocuments {
   private readonly files = new Map<string, OpenFile>();
 
   /** `onChanged` is called when the answer of `has` changes for an open document. */
-  constructor(private readonly onChanged: (document: TextDocument) => void) {}
+  constructor(
+    private readonly editor: Pick<Editor, 'hasFolderWithScheme'>,
+    private readonly onChanged: (document: TextDocument) => void,
+  ) {}
 
   has(uri: string): boolean {
-    return this.files.get(uri)?.isPast ?? !CURRENT_SCHEMES.has(uri.replace(/:.*/s, ''));
+    const scheme = uri.replace(/:.*/s, '');
+    const isCurrent = CURRENT_SCHEMES.has(scheme) || this.editor.hasFolderWithScheme(scheme);
+    return this.files.get(uri)?.isPast ?? !isCurrent;
   }
 
   /** Call it when a document is opened or changed. */
