@@ -7,6 +7,7 @@ import { tempFolder } from '#test/tempFolder';
 
 interface Report {
   coverage: Record<string, number>;
+  gaps: { reason: string }[];
   findings: { file: string; code: string; message: string }[];
 }
 
@@ -69,6 +70,12 @@ it('says what the Pods of the build have instead', async () => {
 const IN_PATCH = 'patch.yaml,withFinding';
 const IN_BASE = 'apps.yaml,withFinding';
 const SETS_APP = { ...PATCHED, labels: [{ pairs: { app: 'bakery' }, includeSelectors: true }] };
+const FLUX = stringify({
+  apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+  kind: 'Kustomization',
+  metadata: { name: 'bakery' },
+  spec: inline(jsonPatch('oven'), { name: 'oven' }),
+});
 const thenInline = (patch: string) => ({ patches: [...PATCHED.patches, { patch }] });
 
 it.each<[string, string, string, string, object?]>([
@@ -79,6 +86,7 @@ it.each<[string, string, string, string, object?]>([
     spreading(byApp('oven'), constraint({ matchLabels: { app: 'oven' } }, 'host')),
   ],
   ['other Pods', IN_PATCH, OVEN, spreading(byApp('mixer'))],
+  ['what Flux may replace', 'notChecked', `${OVEN}---\n${FLUX}`, spreading(byApp('mixer'))],
   ['a placeholder', 'notChecked', OVEN, spreading(byApp('__APP__'))],
   ['an invalid value', IN_PATCH, OVEN, spreading(byApp('a b'))],
   ['its own Pods by an expression', '', OVEN, spreading(byList('oven'))],
@@ -165,4 +173,11 @@ it.each([
   const root = tempFolder({ 'a.yaml': `${workload('mixer')}---\n${text}` });
   const { stdout } = await runCommand(['lint', '-o', 'json', '--ignore=selects-no-pod', root]);
   expect(JSON.parse(stdout)).toMatchObject({ coverage });
+});
+
+it('blames the template, not a patch, if the labels of the Pods are placeholders', async () => {
+  const root = tempFolder({ 'a.yaml': workload('__APP__', [byApp('oven')]) });
+  const { stdout } = await runCommand(['lint', '-o', 'json', '--verbose', root]);
+  const { gaps } = JSON.parse(stdout) as Report;
+  expect(gaps.map(({ reason }) => reason)).toEqual(['template', 'template']);
 });

@@ -201,6 +201,11 @@ describe('a list', () => {
     ['a field', { fieldSelector: 'spec.x=1' }, 'field label not supported: spec.x'],
     ['a limit', { limit: 'many' }, 'The limit "many" is not a whole number. Leave it empty'],
     ['a resource', { resource: 'podz' }, 'There is no resource "podz"'],
+    [
+      'a resource like no other',
+      { resource: 'xylophones' },
+      '"xylophones"; the view LIST Explorer shows the resources of the open connection.',
+    ],
     ['no resource', { resource: ' ' }, 'Choose a resource, such as pods.'],
     ['an empty prefix', { resource: '//' }, 'An empty prefix would read every key'],
     [
