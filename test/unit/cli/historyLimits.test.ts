@@ -65,8 +65,9 @@ it.each([
   for (const key of keys) store.put(key, utf8('1'));
   if (what === 'came and went') for (const key of keys) store.delete(key);
   else store.compact(store.revision);
-  for (let n = 0; n < 30; n++)
+  for (let n = 0; n < 30; n++) {
     store.putAll(utf8(`/busy/${n}`), Array<Uint8Array>(100).fill(utf8('1')));
+  }
 
   const { stderr } = await runCommand(['history', '/app/', '--limit=0', '--endpoints', endpoint]);
   expect(stderr).toContain('searched only the last 2,666 of');
