@@ -1,10 +1,12 @@
 /** Which facts `explain` and `audit` read from their inputs, and which stay unknown. */
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
 import { utf8 } from '#common/cluster/bytes';
 import { systemClock } from '#common/time/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { tempFolder } from '#test/tempFolder';
 import { keptContext } from './support';
 
 async function run(words: readonly string[], input = '', file = '') {
@@ -208,4 +210,12 @@ describe('the version', () => {
     expect(older.said).toContain('this is for Kubernetes 1.29, from the log');
     expect(older.said).toContain('This explains 1.30, the nearest supported version');
   });
+});
+
+it.each([
+  ['a.etcdlist.yaml', 'resource: pods\nlabelselector: app=web'],
+  ['a.etcdlist', 'GET /api/v1/pods?labelselector=app'],
+])('warns that the answer for %s leaves out a misspelled selector', async (name, text) => {
+  const { said } = await run(['explain', join(tempFolder({ [name]: text }), name)], '', text);
+  expect(said).toContain('"labelselector": it has no effect.');
 });
