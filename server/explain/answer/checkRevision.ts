@@ -1,12 +1,17 @@
 /** Whether the revision that a list is pinned to still exists. */
-import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import { keyPrefixOf } from '#engine/lists/prepare';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '#engine/lists/targets/tokenOnEtcd';
 import { StoreError } from '#engine/store/errors';
-import type { Source } from '#engine/sources/source';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { parseRequest } from '#explain/ways/parseRequest';
 import { positionOf } from '#explain/ways/position';
 import type { SampledList } from './measure';
+import type { MeasuredSource } from './measureSource';
+
+/** The part of `Source` that the check needs. */
+interface CheckedSource extends Pick<MeasuredSource, 'findTarget'> {
+  checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
+}
 
 /** The revision of a list's continue token, or its exact resourceVersion. Undefined if it has neither. */
 export function pinnedRevision(asked: ExplainRequest): bigint | undefined {
@@ -22,7 +27,7 @@ export function pinnedRevision(asked: ExplainRequest): bigint | undefined {
 /** Adds to a sample whether the source has compacted the list's revision. It asks as `token check` does. */
 export async function checkRevision(
   list: SampledList | undefined,
-  source: Pick<Source, 'findTarget' | 'checkToken'>,
+  source: CheckedSource,
   signal: AbortSignal,
 ): Promise<SampledList | undefined> {
   const resourceVersion = list && pinnedRevision(list.asked);
@@ -36,10 +41,10 @@ export async function checkRevision(
   try {
     const { kind } = await source.checkToken(token, search, signal);
     return { ...list, stored: { ...list.stored, isCompacted: kind === 'compacted' } };
-  } catch (error) {
-    // The sample still holds, and the answer then allows for 410 Gone.
-    if (error instanceof ClusterError) return list;
+  } catch {
+    signal.throwIfAborted();
 
-    throw error;
+    // The sample still holds, and the answer then allows for 410 Gone.
+    return list;
   }
 }
