@@ -8,7 +8,7 @@ const MAPS = '/api/v1/namespaces/shop/configmaps';
 const FULL = 'etcdserver: mvcc: database space exceeded';
 const END = 600;
 
-const answer = (code: number, message: string): Habit['more'] => ({
+const answer = (code: number, message: string): NonNullable<Habit['more']> => ({
   code,
   message,
   stated: reasonOfAnswer({ code, message, uri: '' }),
@@ -23,7 +23,7 @@ const writes = (from: number, to: number, rest: Partial<Habit> = {}): Habit => (
 });
 const slowBetween = (from: number, to: number) => (second: number) =>
   second >= from && second < to ? 1500 : 4;
-const reads = (ms: Habit['ms']): Habit => ({
+const reads = (ms: NonNullable<Habit['ms']>): Habit => ({
   program: 'shelf',
   request: `get ${MAPS}/menu`,
   every: 1,
