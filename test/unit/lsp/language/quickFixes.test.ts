@@ -12,6 +12,8 @@ import { AnalysisCache } from '#lsp/language/analysisCache';
 import { codeActions } from '#lsp/language/codeActions';
 import { MatchCounts } from '#lsp/language/matchCounts';
 import { runRules } from '#selectors/language/across/runRules';
+import { diagnostic } from '#selectors/language/diagnostics';
+import { ignoreActions } from '#selectors/language/ignoreAction';
 import { withoutIgnored } from '#selectors/language/ignoreComments';
 import { openDocument, openQueries } from '#selectors/language/openDocument';
 import { examples } from '#test/lint/ruleExamples';
@@ -99,6 +101,17 @@ describe('Ignore', () => {
     ['a.mk', `define show\n\t${BAD}\nendef\n`],
   ])('is not offered where the line would be content, in %s: %j', async (name, text) => {
     expect(await ignored(name, text)).toEqual([]);
+  });
+
+  it.each([
+    ['a:\n  b: 1', '  {{/* etcd-list-ignore no-effect */ -}}\n'],
+    ['a:\n  {{- b }}', '  {{- /* etcd-list-ignore no-effect */ -}}\n'],
+    ['a: {{ list\n  b }}', undefined],
+  ])("is a template's comment in a chart, and none within an action: %j", (text, comment) => {
+    const start = text.indexOf('b');
+    const found = diagnostic('no-effect', '', { start, end: start });
+    const [fix] = ignoreActions({ uri: '_helpers.tpl', languageId: 'helm', text }, true)(found);
+    expect(fix?.edits[0]?.text).toBe(comment);
   });
 });
 
