@@ -84,8 +84,8 @@ async function inEditor(text: string): Promise<Answer> {
   const answered = await running.catch(() => refusalOf(running));
   const notices = client.events
     .flatMap(({ listId: id, body }) => (id === listId && body.kind === 'notice' ? body.text : []))
-    // `run` does not say what surprises people.
-    .filter((notice) => !/remainingItemCount|CrashLoopBackOff/.test(notice));
+    // Beside a JSON receipt, `run` gives no advice on the request.
+    .filter((notice) => !/remainingItemCount|CrashLoopBackOff|means exactly that/.test(notice));
   const { failure } = answered;
   if (failure !== undefined) {
     return { rows: [], notices, failure: KIND_OF_CODE[failure.code] ?? 'failed' };

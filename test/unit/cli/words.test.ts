@@ -11,6 +11,7 @@ import { shellWord } from '#common/shell/shellWord';
 import { clipped, shortened } from '#common/text/shorten';
 import { textWidth } from '#common/text/width';
 import { checkListRequest } from '#engine/lists/prepare';
+import { plainRequest } from '#engine/lists/request';
 import { utf8 } from '#common/cluster/bytes';
 import { ConnectionConfigError } from '#engine/etcd/configError';
 import { EtcdError } from '#engine/etcd/errors';
@@ -247,7 +248,9 @@ describe('describeError', () => {
 
   it('offers the token of a 410 with the command', () => {
     const error = new StoreError({ code: 'expiredWithContinue', message: 'm', continueToken: 'T' });
-    const { text } = describeError(error, keptContext().context);
+    const list = plainRequest('pods', '', 0n);
+    const invocation = { program: 'etcd-list', argv: ['get', 'pods'], list };
+    const { text } = describeError(error, keptContext({ invocation }).context);
     expect(text).not.toContain('continue token: T');
     expect(describeError(error).text).toContain('continue token: T');
     expect(text).toContain('etcd-list get pods --continue=T');
