@@ -261,7 +261,7 @@ export const DIAGNOSTICS = {
   },
   'idle-flag': {
     severity: 'hint',
-    about: 'a kubectl flag that does not change the list, such as an output format',
+    about: "a part that does not change the list, such as an output format or a URL's server",
   },
   'unknown-resource': { severity: 'warning', about: 'a resource that is not built in' },
   'assumed-namespace': {
