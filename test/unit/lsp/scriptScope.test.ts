@@ -25,6 +25,8 @@ it.each([
   ['kubectl get pods -n "" -l a=b', OWN],
   ['kubectl get pods -A -l a=b', ALL],
   ['kubectl get pods -n "$1" -A -l a=b', ALL],
+  ['kubectl get pods -n shop --all-namespaces=false -l a=b', SHOP],
+  ['kubectl get pods --all-namespaces="$1" -l a=b', UNKNOWN],
   ['kubectl get nodes -l a=b', ALL],
   ['kubectl drain node-1 --pod-selector a=b', ALL],
   ['kubectl logs -f -n shop -l a=b', SHOP],

@@ -1,5 +1,6 @@
 /** Gives a selector in a script the cluster and namespace that its command reads, as a query file does. */
 import { contains } from '#common/sourceText/span';
+import { goParseBool } from '#engine/kube/goNumbers';
 import { findResource } from '#engine/kube/resources/resources';
 import type { SelectorTarget } from '../model';
 import { textOf } from './scriptCommands';
@@ -25,8 +26,12 @@ export function inCommandScope(
   if (elsewhere && (context === undefined || hasUnknown(context))) return unknown;
 
   const inCluster = { ...target, ...(context && { cluster: { context } }) };
-  const isAll = flags.uses.some(({ flag }) => flag.name === 'all-namespaces');
-  if (isAll || isClusterScoped(target, call)) return inCluster;
+  if (isClusterScoped(target, call)) return inCluster;
+
+  const all = flags.uses.findLast(({ flag }) => flag.name === 'all-namespaces');
+  const isAll = all ? goParseBool(all.value?.text ?? 'true') : { value: false };
+  if (!('value' in isAll)) return { ...inCluster, isScopeUnknown: true };
+  if (isAll.value) return inCluster;
 
   const namespace = flags.uses.findLast(({ flag }) => flag.value === 'namespace')?.value?.text;
   if (!namespace) return { ...inCluster, namespace: 'default', usesContextNamespace: true };
