@@ -60,7 +60,11 @@ export async function selectedInWorkspace(
     return { text, isMatch: true };
   }
 
-  if (covered?.state === 'matched') return { text: 'Matches once it is built.', isMatch: true };
+  if (covered?.state === 'matched') {
+    // Without a build, the match is of a kind that we do not name, such as Istio's WorkloadEntry.
+    const isInBuild = known.builds?.isInBuild(place.path) === true;
+    return isInBuild ? { text: 'Matches once it is built.', isMatch: true } : undefined;
+  }
 
   const isUnsure = covered?.state === 'notChecked';
   return { text: (isUnsure && doubt) || 'Found no match in the workspace.', isMatch: false };
