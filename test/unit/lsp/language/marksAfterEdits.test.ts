@@ -402,10 +402,14 @@ describe('a Deployment that gets a new name', () => {
       expect([...editor.marks.keys()]).toEqual(marked);
     });
 
-    test('is marked if the template was there before', async () => {
+    test('is marked if the template was there before, also by another name', async () => {
       const editor = await start({ ...files, [TEMPLATE]: templated });
       editor.type('apps/pods.yaml', pods('quince'));
       editor.save('apps/pods.yaml');
+      await editor.settle();
+      expect([...editor.marks.keys()]).toEqual(['network/service.yaml']);
+
+      editor.rename(TEMPLATE, TEMPLATE.replace('.yaml', '-2.yaml'));
       await editor.settle();
       expect([...editor.marks.keys()]).toEqual(['network/service.yaml']);
     });
