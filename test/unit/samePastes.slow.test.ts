@@ -16,7 +16,7 @@ async function explained(input: string): Promise<string | undefined> {
   return [answer].flat()[0]?.request;
 }
 
-const one = fc.constantFrom<string>;
+const one = (...texts: string[]) => fc.constantFrom(...texts);
 const commands = fc
   .tuple(
     one('kubectl get pods', 'kubectl get deploy', 'kubectl get events', 'oc get pods', 'k get po'),

@@ -1,5 +1,6 @@
 /** The panel's paste, `run` and `explain` say the same about what they do not use of a text. */
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { openQueries } from '#selectors/language/openDocument';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
 import { startClient, useServer, type Client } from '#test/processes/lspClient';
@@ -32,6 +33,12 @@ it.each([
   expect(pasted).toMatchObject({ warnings: [expect.stringContaining(warning)] });
   expect(JSON.stringify(pasted)).not.toContain('s3cret');
   expect(await said(`run ${SHOP}`, text)).toContain(warning);
+});
+
+it("has a warning on --sort-by for a query file's results", () => {
+  const text = 'kubectl get pods -n shop --sort-by=.metadata.name';
+  const [query] = openQueries({ uri: 'a.etcdlist', text }, {}).queries();
+  expect(query?.warnings).toEqual([expect.stringContaining('--sort-by disables paging')]);
 });
 
 it("warns of a URL's server in explain only if it has a source", async () => {
@@ -105,6 +112,11 @@ describe('a paste', () => {
     'get pods -n shop',
   ])('fills the form from %j', async (text) => {
     expect(await paste(text)).toMatchObject({ query: { resource: 'pods', namespace: 'shop' } });
+  });
+
+  it('does not take the namespace k for the alias', async () => {
+    const text = 'watch kubectl get pods -n k -l app=web';
+    expect(await paste(text)).toMatchObject({ query: { namespace: 'k' } });
   });
 
   it.each(['get pods', 'get pods web'])('takes the resource of %s', async (text) => {

@@ -46,6 +46,14 @@ it('doctor fails for two etcds that have the same IDs, but other revisions', asy
   expect([code, stdout]).toEqual([1, expect.stringContaining(SPLIT)]);
 });
 
+it('probe asks two kines for their status only once, since they have no raft log', async () => {
+  const kine = () => member({ clusterId: 0n, memberId: 0n });
+  const members = [await kine(), await kine()];
+  await run('probe', ...members);
+  const statuses = members[1]!.seen.filter(({ method }) => method === 'status');
+  expect(statuses).toHaveLength(1);
+});
+
 describe('members of one cluster', () => {
   const DIVERGED = 'members hold different data';
   const listed = [1n, 2n, 3n].map((ID) => ({

@@ -12,6 +12,7 @@ import { systemClock } from '#common/time/clock';
 import { EtcdError } from '#engine/etcd/errors';
 import { failureOf, isUnreachable } from '#lsp/failures';
 import { TokenLoopError } from '#engine/lists/errors';
+import { plainRequest } from '#engine/lists/request';
 import { ScrapeError } from '#engine/scrape/errors';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { inconsistentContinue } from '#engine/store/errorTexts';
@@ -149,9 +150,27 @@ it.each([
   );
   const risks = `may miss changes to the earlier pages${warns ? ', and repeat the objects of the stream that broke off' : ''}`;
   expect(failureOf(error).sentence).toContain(`${risks}.`);
-  expect(describeError(error, keptContext().context).text).toContain(
+  const list = plainRequest('pods', '', 0n);
+  const invocation = { program: 'etcd-list', argv: ['get', 'pods'], list };
+  expect(describeError(error, keptContext({ invocation }).context).text).toContain(
     `(${risks}): etcd-list get pods --continue=abc`,
   );
+});
+
+it.each([
+  ['recover -n shop --revision=2', false, 'leave out --revision'],
+  ['recover -n shop', false, 'run the command again'],
+  ['recover -n shop --revision=2', true, 'a.db begins at 5'],
+])('says how to go on after a 410 of %s (snapshot: %s)', (words, isSnapshot, advice) => {
+  const message = 'a.db begins at 5';
+  const cause = new EtcdError({ code: 'compacted', message, endpoint: 'a.db', isSnapshot });
+  const error = new ListFailedError(
+    new StoreError({ code: 'expired', message: 'too old', cause }),
+    { requests: [], total: {} as TotalRecord },
+    [],
+  );
+  const { context } = keptContext({ invocation: { program: 'etcd-list', argv: words.split(' ') } });
+  expect(describeError(error, context).text).toContain(`this revision is compacted: ${advice}`);
 });
 
 it('says that etcd compacted the revision of an expired token', () => {
