@@ -6,9 +6,7 @@ export function runWarnings(
   index: number,
   connectionName: string,
 ): string[] {
-  const { request, stopReason, warnings = [] } = queries[index] ?? {};
-  if (!request) return [];
-
+  const { stopReason, warnings = [] } = queries[index] ?? {};
   const isBelowSwitch =
     stopReason !== undefined || queries.slice(0, index).some(({ changesTarget }) => changesTarget);
   if (!isBelowSwitch) return [...warnings];

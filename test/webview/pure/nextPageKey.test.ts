@@ -6,6 +6,7 @@ import { freshRun, type Run } from '../../../webview/panel/run/run';
 import { initialState } from '../../../webview/panel/state';
 import { Store } from '../../../webview/panel/store';
 import { connectNextPage } from '../../../webview/panel/views/rows/nextPageKey';
+import { noWatch } from '../../../webview/panel/watch/watchState';
 import * as data from '../support/data';
 
 afterEach(() => vi.unstubAllGlobals());
@@ -24,6 +25,9 @@ it.each<[string, Partial<PanelState>, number, boolean]>([
   ['the Token tab', { tab: 'token' }, 1, true],
   ["Explain of the run's query", { tab: 'explain' }, 1, true],
   ['the last page', { run: { ...run, total: data.total({ continue: '' }) } }, 0, true],
+  ['the rows that a watch brought', { watch: { ...noWatch, rows: [] } }, 0, true],
+  ['a run of the history', { run: { ...run, past: true } }, 0, true],
+  ['a run of an earlier connection', { status: data.connected('prod', false, 1) }, 0, true],
   ['Explain of another query', { tab: 'explain', query: edited }, 0, false],
   ['no run', { run: null }, 0, false],
 ])('Alt+PageDown acts only on a run in view: %s', (_, over, pages, isTaken) => {

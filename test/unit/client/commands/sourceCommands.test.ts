@@ -32,7 +32,7 @@ function setup(names: readonly string[] = ['prod']) {
     removeKubeconfig: vi.fn(),
     remove: vi.fn(),
     nameOf: () => 'prod',
-    savedSecrets: () => ['password'],
+    savedSecrets: vi.fn(() => ['password']),
   };
   const handlers = new SourceCommands({ connections } as unknown as Services).handlers();
   const [open, remove] = [handlers[commands.openKubeconfig], handlers[commands.removeKubeconfig]];
@@ -104,5 +104,21 @@ it.each([
       'Remove only',
     ]);
     expect(connections.remove.mock.calls.map(([, kinds]: unknown[]) => kinds)).toEqual(deleted);
+  },
+);
+
+it.each([true, false])(
+  'asks only yes or no to remove a connection without secrets: %s',
+  async (agrees) => {
+    const { connections, handlers } = setup();
+    const source = { kind: 'etcd', id: 'prod' };
+    connections.savedSecrets.mockReturnValue([]);
+    confirmed.mockResolvedValue(agrees);
+    await handlers[commands.removeConnection]({ source });
+    expect(confirmed).toHaveBeenLastCalledWith(
+      'Remove the connection "prod" from the settings?',
+      'Remove',
+    );
+    expect(connections.remove.mock.calls).toEqual(agrees ? [[source]] : []);
   },
 );

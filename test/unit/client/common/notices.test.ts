@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as notices from '#client/common/notices';
-import { commands, window } from '#test/vscode/fake';
+import { commands, QuickInputButtons, window } from '#test/vscode/fake';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
 
@@ -23,7 +23,7 @@ it('opens a text prompt after VS Code has given the focus back to a page', async
 });
 
 describe('a password prompt', () => {
-  function ask(problem?: (text: string) => string | undefined) {
+  function ask(problem?: (text: string) => string | undefined, canGoBack = false) {
     const on = () => vi.fn<(listener: () => void) => void>();
     const box = {
       value: 'typed',
@@ -44,6 +44,7 @@ describe('a password prompt', () => {
       title: '',
       prompt: evil,
       password: true,
+      ...(canGoBack && { canGoBack }),
       ...(problem && { problem }),
     });
     return { box, answer, accept: box.onDidAccept.mock.calls[0]![0] };
@@ -55,7 +56,8 @@ describe('a password prompt', () => {
   });
 
   it('is dismissed by its Back button', async () => {
-    const { box, answer } = ask();
+    const { box, answer } = ask(undefined, true);
+    expect(box).toHaveProperty('buttons', [QuickInputButtons.Back]);
     box.onDidTriggerButton.mock.calls[0]![0]();
     expect(await answer).toBeUndefined();
   });
@@ -167,7 +169,6 @@ it('the extension shows messages only through the notices module', () => {
     'connections/importPrompts.ts',
     'language/pickGap.ts',
     'metrics/choice.ts',
-    'objects/clusterProblems.ts',
     'objects/showRecovery.ts',
     'terminal/kubectlTerminal.ts',
   ]);

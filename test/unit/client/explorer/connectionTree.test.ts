@@ -188,6 +188,20 @@ it('lets the language server read again at the Refresh of a snapshot', async () 
   expect(lsp.asked).toMatchObject([{ method: 'etcdList/probe' }]);
 });
 
+it.each([
+  [eks, 0],
+  [connected.source, 1],
+])(
+  "waits for the probe at Refresh only before it draws a context's rows: %j",
+  async (source, draws) => {
+    const { tree, lsp, shown } = setup({ ...connected, source });
+    vi.spyOn(lsp, 'request').mockReturnValue(new Promise<never>(() => undefined));
+    void tree.refresh();
+    await settle();
+    expect(shown).toHaveLength(draws);
+  },
+);
+
 it('reads the kubeconfig at Refresh even if the open context does not answer', () => {
   const { tree, lsp, connections } = setup({ ...connected, source: eks });
   vi.spyOn(lsp, 'request').mockReturnValue(new Promise<never>(() => undefined));

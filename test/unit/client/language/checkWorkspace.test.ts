@@ -1,3 +1,4 @@
+import { setImmediate as settle } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { checkWorkspace } from '#client/language/checkWorkspace';
 import type { LspClient } from '#client/lsp/lspClient';
@@ -49,6 +50,8 @@ it.each<[Partial<CheckedWorkspace>, string]>([
   await checkWorkspace({ request } as Pick<LspClient, 'request'>);
   expect(window.showInformationMessage.mock.calls.map(([text]) => text)).toEqual([line]);
   expect(commands.executeCommand).toHaveBeenCalledTimes(result.errors ? 1 : 0);
+  await settle();
+  expect(window.showQuickPick).not.toHaveBeenCalled();
 });
 
 it('lists the unmatched selectors first, and opens the chosen one', async () => {

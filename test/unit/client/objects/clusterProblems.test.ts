@@ -1,3 +1,4 @@
+import { setImmediate as settle } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { Emitter } from '#client/common/emitter';
 import type { LspCaller } from '#client/lsp/lspClient';
@@ -42,6 +43,8 @@ it('ends with one line, and keeps the problems until another cluster is connecte
     'Found 1 problem in 3 stored objects with selectors. Not checked: a kind. Read 9 objects.',
     'Show the other selectors',
   ]);
+  await settle();
+  expect(window.showQuickPick).not.toHaveBeenCalled();
   expect(diagnostics.get('etcd-list:/a')).toMatchObject([
     { code: { target: { path: '/docs/x@checks.md' } } },
   ]);

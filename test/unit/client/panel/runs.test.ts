@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { maxRequests } from '#protocol/messages/keptRequests';
+import { maxRuns } from '#client/panel/history';
 import { Runs } from '#client/panel/runs';
 import type { HistoryEntry, RequestEntry } from '#protocol/model';
 import { FakeSource, query, total, handle } from '../support';
@@ -82,4 +83,25 @@ it('records a continued list and its earlier pages as one entry', async () => {
   expect(recorded[1]).toMatchObject({ requests: [{ n: 1 }, { n: 2 }], bytes: 2000 });
   expect(recorded.map(({ skipped }) => skipped)).toEqual([1, 2, undefined]);
   expect(recorded[2]).not.toHaveProperty('isContinued');
+});
+
+it.each([
+  ['pages of one list', true],
+  ['lists', false],
+])('remembers as many lists as the history has, after many %s', async (_, isContinued) => {
+  const answer = () => Promise.resolve({ total, unreadable: [], commands: {} });
+  const runs = new Runs(
+    { request: answer as never },
+    () => undefined,
+    () => 1,
+  );
+  const list = { handle, query, follow: false, confirmed: false };
+  await runs.list({ ...list, listId: 'first' }, token);
+  for (let n = 0; n < maxRuns; n++) {
+    const position = { continueToken: 'T', listId: String(n - 1), rows: 0 };
+    await runs.list({ ...list, listId: String(n), ...(isContinued && { position }) }, token);
+  }
+
+  const view = { filter: 'web', sort: null };
+  expect(runs.setView('first', view)?.view).toEqual(isContinued ? view : undefined);
 });

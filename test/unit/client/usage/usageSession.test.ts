@@ -186,7 +186,7 @@ it('allows listing every resource only for the read that its button starts', asy
 describe("a resource's page", () => {
   const scope = { resource: 'configmaps', namespace: 'web' };
 
-  function setupLarge() {
+  function setupLarge(namespace = scope.namespace) {
     const server = new FakeServer({
       'etcdList/usage': ({ mayReadLarge }: { mayReadLarge?: boolean }) =>
         mayReadLarge ? usage : { bytesToConfirm: 3e8 },
@@ -195,7 +195,7 @@ describe("a resource's page", () => {
     const connections = { ensureOpen: () => Promise.resolve(handle), nameOf: () => 'prod' };
     const showPage = vi.fn(() => Promise.resolve());
     const session = new UsageSession(
-      { ...source, scope },
+      { ...source, scope: { ...scope, namespace } },
       { lsp, connections, showPage, objects: { open: vi.fn(), compare: vi.fn() } },
       { post: vi.fn(), close: vi.fn() },
     );
@@ -212,6 +212,20 @@ describe("a resource's page", () => {
     expect(session.reading?.report).toMatchObject({ opened: [{ objects: usage.objects }] });
     expect(lsp.asked).toHaveLength(2);
   });
+
+  it.each([
+    ['web', 'Read all values of configmaps in web of prod?'],
+    ['', 'Read all values of configmaps of prod?'],
+  ])(
+    'names its part in the question before it reads all values: "%s"',
+    async (namespace, question) => {
+      const { session } = setupLarge(namespace);
+      window.showWarningMessage.mockResolvedValueOnce('Read all');
+      await session.refresh();
+      await session.receive({ kind: 'readAll' });
+      expect(window.showWarningMessage.mock.lastCall?.[0]).toContain(question);
+    },
+  );
 
   it('shows no report if the user declines', async () => {
     const { session, lsp } = setupLarge();

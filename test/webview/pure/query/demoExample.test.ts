@@ -88,3 +88,26 @@ it.each<[string, ConnectionStatus, Step[], string]>([
   const first = reduce(initialState(), { type: 'started', start: data.start(status) });
   expect(steps.reduce(take, first).query.namespace).toBe(namespace);
 });
+
+it.each<[string, ConnectionStatus, Partial<ListQuery>]>([
+  ['selector', demo, { labelSelector: 'app=nginx' }],
+  [
+    'namespace',
+    Object.assign(onContext('eu'), { contextNamespace: 'shop' }),
+    { namespace: 'shop' },
+  ],
+])('keeps the %s of a query that was meant for a cluster, also on the next', (_, first, kept) => {
+  const filled = take(take(initialState(), first), off);
+  const { source, name } = real as Extract<ConnectionStatus, { state: 'connected' }>;
+  const intended = { source, name, by: 'history', isShown: false } as const;
+  const opened = take(reduce(filled, { type: 'intended', intended }), real);
+  expect(take(opened, data.connected('prod')).query).toMatchObject(kept);
+});
+
+it('still takes out the example after a query that was meant for the demo', () => {
+  const filled = take(take(initialState(), demo), off);
+  const source = { kind: 'demo', id: 'demo' } as const;
+  const intended = { source, name: 'demo', by: 'history', isShown: false } as const;
+  const opened = take(reduce(filled, { type: 'intended', intended }), demo);
+  expect(take(opened, real).query.labelSelector).toBe('');
+});

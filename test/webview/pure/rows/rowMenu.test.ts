@@ -71,3 +71,16 @@ it.each([
   const row = data.row(1, { cells: [kind], storage: [version, ''] });
   expect(linksOf(row, { resource: '/registry/', headers: ['KIND'] })).toBe(links);
 });
+
+it.each([
+  ['a label', 'done', '', ['', 'Filter by app=web']],
+  ['no label that the list selects already', 'done', 'app == web', []],
+  ['no label while the list runs', 'running', '', []],
+])('offers to filter by %s', (_, phase, labelSelector, last) => {
+  const run = { phase, query: { ...defaultQuery, labelSelector } };
+  const controller: unknown = { store: { state: { status: data.connected(), run } } };
+  const row = data.row(1, { labels: [['app', 'web']] });
+  const entries = rowMenuEntries([row], controller as Controller, () => undefined);
+  const texts = entries.map((entry) => entry?.text ?? '');
+  expect(texts.slice(texts.indexOf('Copy as kubectl --raw') + 1)).toEqual(last);
+});

@@ -4,6 +4,7 @@ import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
+import { clusterKey } from '../../../../webview/panel/run/run';
 import { workOutAgain } from '../../../../webview/panel/run/workOut';
 import { savedState } from '../../../../webview/panel/savedState';
 import { initialState, reduce, type Message } from '../../../../webview/panel/state';
@@ -26,6 +27,10 @@ const listed = after(
 it('clears the run when another source opens, even one of the same name', () => {
   expect(after(listed, status(onContext('staging'))).run).toBeNull();
   expect(after(listed, status(data.connected('prod'))).run).toBeNull();
+});
+
+it('leaves the run alone at a new status of its connection', () => {
+  expect(after(listed, status(onContext('prod'))).run).toBe(listed.run);
 });
 
 it('keeps the run while nothing is connected, and after a reconnect', () => {
@@ -64,8 +69,10 @@ it('gives the runs of a renamed etcd its new name, but not a pin of another sour
   const onEtcd = after(listed, pin, status(data.connected('one')), ...run);
 
   // Names of the same length have the same connection number.
-  const rename = status(data.connected('two'));
-  const renamed = { connection: 'two', source: { kind: 'etcd', id: 'two' } };
+  const two = data.connected('two');
+  const rename = status(two);
+  const source = { kind: 'etcd', id: 'two' };
+  const renamed = { connection: 'two', source, cluster: clusterKey(two) };
   expect(after(onEtcd, pin, rename)).toMatchObject({ run: renamed, pinned: { run: renamed } });
   expect(after(onEtcd, rename).pinned?.run.connection).toBe('prod');
 });

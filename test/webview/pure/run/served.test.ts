@@ -11,6 +11,7 @@ import { cautions, figuresOf } from '../../../../webview/panel/run/pinnedRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { runDetails } from '../../../../webview/panel/run/runDetails';
+import { planOfRun } from '../../../../webview/panel/run/runPlan';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
 import { restoredRun, SavedRun, savedRun } from '../../../../webview/panel/run/savedRun';
 import { initialState, reduce } from '../../../../webview/panel/state';
@@ -226,4 +227,12 @@ it.each([
   const plan = measuredPlan({ total: servedTotal(), state: 'done' });
   const yours = { ...plan.yours!, lane: fromEtcd(keys, 1), whyEtcd: 'noCache' } as const;
   expect(yourSentence(plan, yours)).toMatch(text);
+});
+
+it('says that the keys of a search through an API server are not counted', () => {
+  const run = { ...ran({}), served: true, isWorkingOut: false };
+  const laneOf = (contains: string) =>
+    planOfRun({ ...run, query: { ...query, contains } }).yours?.lane;
+  expect(laneOf('redis')).toEqual({ is: 'unknown', why: 'notCounted' });
+  expect(laneOf('')).not.toEqual(laneOf('redis'));
 });
