@@ -51,8 +51,9 @@ export interface OpenRequest {
 /** The code and message that a receipt stores for an error. Transport errors keep their own code, even if wrapped. */
 export function recordedError(error: unknown): RecordedError {
   // Upstream's text calls every cancelled list a timeout.
-  if (isStoreError(error, 'cancelled'))
+  if (isStoreError(error, 'cancelled')) {
     return { code: 'cancelled', message: 'the list was cancelled' };
+  }
 
   const message = errorText(error);
   if (isEtcdError(error)) return { code: error.code, message };
