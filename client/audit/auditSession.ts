@@ -35,7 +35,10 @@ export type Logs = AuditParams['paths'];
 export interface AuditSetup {
   readonly extension: Uri;
   readonly lsp: Pick<LspClient, 'request' | 'auditProgress'>;
-  readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen' | 'findSources' | 'requireTrust'>;
+  readonly connections: Pick<
+    Connections,
+    'ensureOpen' | 'isOpen' | 'findSources' | 'requireTrust' | 'formerNames'
+  >;
   readonly panel: Pick<ListPanel, 'explainQuery' | 'runQuery'>;
   readonly access: EditorAccess;
   readonly texts: Pick<ResultDocuments, 'open'>;
@@ -130,7 +133,10 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     { token, progress }: ReportWork<AuditPageReport>,
   ): Promise<AuditPageReport> {
     const { lsp, connections } = this.setup;
-    const open = source !== null && connections.isOpen(source) ? source : null;
+    const open =
+      source !== null && connections.isOpen(source)
+        ? connections.formerNames.resolve(source)
+        : null;
     const handle = open ? takeHandle(this.setup.access.facts().status) : undefined;
     const params = { paths: this.logs, range, source: open, anonymize, handle };
     return followRun(
@@ -162,8 +168,9 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     const source = this.logs === null ? DEMO.source : await this.chooseCluster();
     if (source === undefined) return;
 
-    await this.setup.connections.ensureOpen(source);
-    await this.show({ source });
+    const { connections } = this.setup;
+    await connections.ensureOpen(source);
+    await this.show({ source: connections.formerNames.keep(source) });
   }
 
   private async chooseCluster(): Promise<SourceId | undefined> {

@@ -14,13 +14,8 @@ import {
   type ConnectSnapshotParams,
 } from '#protocol/connections/sources';
 import { cancelledFailure, refused } from '../lsp/failure';
-import {
-  ConnectionForm,
-  type ConnectionFormSetup,
-  type FormPrompts,
-  tryToConnect,
-  wentBack,
-} from './connectionForm';
+import { ConnectionForm, type ConnectionFormSetup, tryToConnect, wentBack } from './connectionForm';
+import type { Prompts } from './connectionPrompts';
 import { Emitter } from '../common/emitter';
 import type { Memory } from '../common/memory';
 import { FormerNames } from './formerNames';
@@ -28,29 +23,6 @@ import { DEMO, qualifiedId, type KnownSource } from './knownSource';
 import { KubeContexts, type KubeContextsSetup } from './kubeContexts';
 import type { SecretKind, Secrets } from './secrets';
 import { SnapshotFiles } from './snapshots';
-
-/** User prompts. Each returns undefined if dismissed. */
-export interface Prompts extends FormPrompts {
-  newName(name: string, taken: readonly string[]): Promise<string | undefined>;
-  /** Asks for a context's display name. An empty one means the default. */
-  contextName(name: string, taken: readonly string[]): Promise<string | undefined>;
-  snapshotOptions(before: ConnectSnapshotParams): Promise<ConnectSnapshotParams | undefined>;
-  warnOfDamage(sentences: string): void;
-  noteNoChecksum(sentence: string): void;
-  /** Shows why a damaged snapshot did not open, and offers to read what is left. */
-  confirmSkipDamage(sentences: string): Promise<boolean>;
-  /** Asks before an action stops work on the open connection. */
-  confirmSwitch(from: string, to: string): Promise<boolean>;
-  secret(
-    kind: SecretKind,
-    connection: ConnectionSetting,
-    again: boolean,
-    canGoBack: boolean,
-  ): Promise<string | undefined>;
-  /** Connecting does not wait for this prompt. */
-  remember(kind: SecretKind, connection: ConnectionSetting): Promise<boolean>;
-  notRemembered(error: unknown): void;
-}
 
 export interface ConnectionsSetup extends KubeContextsSetup {
   readonly settings: {
@@ -111,12 +83,12 @@ export class Connections {
   constructor(private readonly setup: ConnectionsSetup) {
     this.contexts = new KubeContexts(setup, () => this.noteSettings());
     this.snapshots = new SnapshotFiles(setup.memory);
-    const names = (): string[] => setup.settings.read().connections.map(({ name }) => name);
-    this.formerNames = new FormerNames(setup.memory, names);
+    this.formerNames = new FormerNames(setup.memory, () => setup.settings.read().connections);
+    this.formerNames.follow();
     this.form = new ConnectionForm({
       ...setup,
       change: (before, next) => this.change(before, next),
-      names,
+      names: () => setup.settings.read().connections.map(({ name }) => name),
       open: (connection) => this.openEtcd(connection, { canGoBack: true }),
       usePassword: (connection, password) =>
         setup.secrets.useInSession(connection, 'password', password),
@@ -278,7 +250,7 @@ export class Connections {
 
   /** Asks for a new name of an etcd connection or a context. It stays open, and keeps its saved secrets. */
   async rename(source: SourceId): Promise<void> {
-    const { lsp, prompts, settings } = this.setup;
+    const { prompts, settings } = this.setup;
     const name = this.nameOf(source);
     const taken = this.all().flatMap((each) =>
       sameSource(each.source, source) ? [] : [each.name],
@@ -287,20 +259,20 @@ export class Connections {
     const next = (await prompts[isContext ? 'contextName' : 'newName'](name, taken))?.trim();
     if (next === undefined || next === name) return;
 
-    const handle = this.isOpen(source) ? takeHandle(this.status) : undefined;
     if (isContext) {
       await settings.setContextName(qualifiedId(source), next || undefined);
+      if (this.isOpen(source)) await this.renameOpen(this.nameOf(source));
     } else {
       await settings.changeConnection(name, { ...this.written(source), name: next });
-      await this.formerNames.note(name, next);
-    }
-
-    if (handle) {
-      this.etcdName = next;
-      await lsp.request('etcdList/renameConnection', { handle, name: this.nameOf(source) });
     }
 
     this.noteSettings();
+  }
+
+  private async renameOpen(name: string): Promise<void> {
+    this.etcdName = name;
+    const handle = takeHandle(this.status);
+    await this.setup.lsp.request('etcdList/renameConnection', { handle, name });
   }
 
   /** The secrets that VS Code has saved for a source. */
@@ -320,7 +292,7 @@ export class Connections {
       for (const kind of forget) await secrets.forget(connection, kind);
       secrets.endSession(connection);
       await settings.changeConnection(source.id);
-      await this.formerNames.note(source.id);
+      this.formerNames.noteRemoved(source.id);
     }
 
     this.noteSettings();
@@ -371,6 +343,12 @@ export class Connections {
   }
 
   noteSettings(): void {
+    const renames = this.formerNames.follow();
+    const open = this.status.state === 'connected' ? this.status.source : undefined;
+    const next = open?.kind === 'etcd' ? renames.get(open.id) : undefined;
+
+    // It fails only if the connection has closed meanwhile.
+    if (next !== undefined) this.renameOpen(next).catch(() => undefined);
     this.changed.fire(this.sources());
   }
 

@@ -7,7 +7,7 @@ import { askText, confirmed, showError, showInformation, showWarning } from '../
 import { importPrompts } from './importPrompts';
 import { fieldPrompts } from './fieldPrompts';
 import type { Refused } from './connectionForm';
-import type { Prompts } from './connections';
+import type { Prompts } from './connectionPrompts';
 import { endpointsProblem, nameProblem, suggestName } from './endpointText';
 import type { SecretKind } from './secrets';
 

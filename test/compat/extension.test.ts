@@ -19,6 +19,8 @@ import { SnapshotFiles } from '#client/connections/snapshots';
 import { ColumnChoices } from '#client/panel/columnChoices';
 import { History } from '#client/panel/history';
 import { readLastQuery } from '#client/panel/lastQuery';
+import { formatOf, sourceFormat } from '#client/reports/storedPage';
+import { SourceId } from '#protocol/connections/sources';
 import { expandConnection } from '#client/settings/expand';
 import { listOfEntry } from '#protocol/queries/panelList';
 import { planNote } from '#protocol/wording/planSentences';
@@ -276,11 +278,19 @@ describe('data stored by a released version', () => {
 
   it('reads the former name of a renamed connection', () => {
     const memory = remembered({ 'etcdList.formerNames': [['stage', 'staging']] });
-    const source = new FormerNames(memory, () => ['staging']).resolve({
+    const source = new FormerNames(memory, () => []).resolve({
       kind: 'etcd',
       id: 'stage',
     });
     expect(source.id).toBe('staging');
+  });
+
+  it.each([
+    ['"prod"', { kind: 'etcd', id: 'prod', namedAt: 0 }],
+    ['{"kind":"etcd","id":"prod"}', { kind: 'etcd', id: 'prod', namedAt: 0 }],
+    ['{"kind":"context","id":"shop"}', { kind: 'context', id: 'shop' }],
+  ])('reads %s as the source of a report page', (stored, source) => {
+    expect(sourceFormat(formatOf(SourceId)).read(JSON.parse(stored), false)).toEqual(source);
   });
 
   it("reads the filter and the sort order of a run's rows", () => {

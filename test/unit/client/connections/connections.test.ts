@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Connections, type Prompts } from '#client/connections/connections';
+import type { Prompts } from '#client/connections/connectionPrompts';
+import { Connections } from '#client/connections/connections';
 import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
 import { Secrets } from '#client/connections/secrets';
 import { refused } from '#client/lsp/failure';
@@ -437,13 +438,28 @@ describe('Connections', () => {
       if (step === 'page') page = service.formerNames.keep(etcd('dev'));
       else if (step.startsWith('+')) connections.push({ name, endpoints: ['new:1'] });
       else await (next ? service.rename(etcd(name)) : service.remove(etcd(name)));
+      service.noteSettings();
     }
     expect(service.nameOf(page)).toBe(expected);
   });
 
-  it('follows a rename that has no time only until the name is renamed again', async () => {
+  it('renames the open connection when its name changes in settings.json', async () => {
+    const { service, lsp, connections } = setup(() => connected, ['hunter2']);
+    lsp.answers['etcdList/renameConnection'] = ({ name }: { name: string }) =>
+      service.noteStatus({ ...connected, name, source: etcd(name) });
+    await service.open(etcd('prod'));
+    service.noteStatus(connected);
+    const page = service.formerNames.keep(etcd('prod'));
+    connections.splice(1, 1, { ...withUser, name: 'live' }, { name: 'prod', endpoints: ['new:1'] });
+    service.noteSettings();
+    await expect.poll(() => service.isOpen(page)).toBe(true);
+    expect(service.isOpen(etcd('prod'))).toBe(false);
+  });
+
+  it('follows a rename that has no time only while no connection has the name', async () => {
     const { service, memory } = setup(() => connected);
     await memory.update('etcdList.formerNames', [['dev', 'prod']]);
+    service.noteSettings();
     const page = service.formerNames.keep(etcd('dev'));
     expect(service.nameOf(page)).toBe('dev');
     await service.rename(etcd('dev'));

@@ -403,7 +403,7 @@ it('sends the page the runs of a renamed etcd under its new name', async () => {
   const { common, history, named } = await setup(new FakeServer({}));
   const source = { kind: 'etcd', id: 'old' } as const;
   await history.add({ at: 1, connection: 'old', source, query, requests: [], total });
-  await common.connections.formerNames.note('old', 'prod');
+  await common.memory.update('etcdList.formerNames', [['old', 'prod', 2]]);
   common.connections.noteSettings();
   await expect
     .poll(() => named('history').at(-1))

@@ -135,7 +135,7 @@ it('keeps the runs of a renamed etcd apart from those of the etcd that took its 
     ['live', 'old', 20],
     ['prod', 'live', 30],
   ]);
-  const history = new History(memory, new FormerNames(memory, () => ['old', 'live', 'prod']));
+  const history = new History(memory, new FormerNames(memory, () => []));
   const source = { kind: 'etcd', id: 'prod' } as const;
   await history.add({ ...entry(10), source });
   await history.add({ ...entry(11), source: { kind: 'context', id: 'prod' } });
