@@ -87,6 +87,12 @@ describe.skipIf(noBrowser)('the panel', () => {
       expect(await textOf('.trips-box .hint')).toContain('2 one-row requests of our own (2.0 kB)');
     });
 
+    it('says how many objects a search had to fetch', async () => {
+      await open(withContext({ sent: 300 }));
+      await firstPage(panel);
+      await panel.says('it sent 300 whole objects, and we kept 100.');
+    });
+
     it('shows who served each page that has a token', async () => {
       await open(
         (host) => {
@@ -98,6 +104,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await allPages(panel);
       await panel.page.getByRole('tab', { name: 'Requests' }).click();
       await panel.says('Served by');
+      expect(await textOf('.trips-box .hint')).toContain('continue token shows who served it');
       expect(await panel.page.locator('.trips .grid-body .cell.text').allInnerTexts()).toEqual([
         'watch cache',
         'etcd',

@@ -182,6 +182,16 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     await panel.says('No resources found. Letter case counts');
   });
 
+  it('searches all pages if the list had read them all', async () => {
+    await show('pods', pods);
+    await panel.press('Fetch all pages');
+    await expect.poll(() => panel.host.called('list')).toHaveLength(2);
+    await panel.settled();
+    await panel.textbox('Filter').fill('redis');
+    await panel.button('Search inside objects').click();
+    await expect.poll(() => panel.host.called('list')[2]).toMatchObject({ follow: true });
+  });
+
   it('searches everything at the revision of the list', async () => {
     await show('pods', pods);
     await panel.button('More').click();

@@ -168,6 +168,22 @@ describe.skipIf(noBrowser)('the usage page', () => {
     );
   });
 
+  it('says what Enter does, and keeps the notes of a table without actions in view', async () => {
+    const resources = full.tables[0]!;
+    const { cells, item } = resources.rows[0]!;
+    const rows = [{ cells, item: { ...item!, measure: place } }];
+    const tables = [
+      { ...resources, rows },
+      { ...resources, title: 'With actions', rows },
+      { ...resources, title: 'Plain', rows: [{ cells, note: 'A remark.' }] },
+    ];
+    const { page, lastSent } = await open({ ...full, tables });
+    expect(await page.locator('table[aria-description*="to measure"]').count()).toBe(1);
+    expect(await page.getByText('A remark.').isVisible()).toBe(true);
+    await page.getByRole('grid', { name: 'With actions' }).locator('.link').click();
+    await expect.poll(lastSent).toEqual({ kind: 'measure', list: place });
+  });
+
   it('works with the keyboard alone', async () => {
     const { page, lastSent, show } = await open(full);
     const press = async (...keys: string[]): Promise<unknown> => {
