@@ -54,6 +54,14 @@ describe("the size of kubectl's answer", () => {
   });
 });
 
+it("warns that the server in kubectl's URL is not the one that is measured", async () => {
+  const { kubeconfig } = await startFakeCluster([pod('a', {})]);
+  const command = 'kubectl get --raw /k8s/clusters/c-1/api/v1/pods';
+  expect(await explain(`--kubeconfig=${kubeconfig}`, command)).toContain(
+    'The server in this URL has no effect',
+  );
+});
+
 it('keeps the pages of kubectl events at 500, whatever --chunk-size says', async () => {
   expect(await explain('--keys=2000', 'kubectl events -A --chunk-size=50')).toContain('(4 pages)');
   expect(await explain('--keys=2000', script('kubectl get ev -A --chunk-size=50'))).toContain(
