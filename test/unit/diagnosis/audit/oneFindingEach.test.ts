@@ -120,6 +120,13 @@ it('puts a client that began before a guess that names nothing, and a habit afte
   const card = guess && findingOf(guess);
   expect(card?.figures).toEqual(guess?.figures);
   expect(card?.evidence.join().toLowerCase()).toContain(guess?.contrast?.text.toLowerCase());
+
+  for (const kind of ['webhook', 'program']) {
+    const contrast = { ...guess!.contrast!, traits: [{ kind, values: ['guard'] }] };
+    const naming = findingOf({ ...guess!, contrast });
+    expect(naming.figures).toContain(contrast.text);
+    expect(naming.evidence.join().toLowerCase()).not.toContain(contrast.text.toLowerCase());
+  }
 });
 
 it('keeps the heavier client first if no guess needs a better lead', async () => {
@@ -130,4 +137,21 @@ it('keeps the heavier client first if no guess needs a better lead', async () =>
     { program: 'late', request, every: 1, ms: 200, from: 300, to: 400 },
   ]);
   expect(report.findings.map(({ program }) => program)).toEqual(['early', 'late']);
+});
+
+it('gives each harmless burst its own entry, with its requests', async () => {
+  const hugeList = (program: string, from: number): Habit => ({
+    program,
+    request: 'list /api/v1/pods',
+    every: 1,
+    ms: 20_000,
+    from,
+    to: from + 1,
+  });
+  const habits = [...atRest(END), hugeList('backup', 100), hugeList('census', 400)];
+  const { episodes } = (await auditHabits(habits)).report;
+  expect(episodes.map(({ cause }) => cause.split(' ')[0]).sort()).toEqual(['backup', 'census']);
+  for (const { findings, requests } of episodes) {
+    expect([findings.length, requests.length]).toEqual([0, 1]);
+  }
 });
