@@ -50,3 +50,11 @@ it('takes only one of the renames that have no time', async () => {
   const names = new FormerNames(memory, () => settingsOf('b=1 c=2'));
   expect(names.resolve({ kind: 'etcd', id: 'a' }).id).toBe('b');
 });
+
+it('keeps one page for a context when an etcd of its name is removed', () => {
+  const names = new FormerNames(new FakeMemory(), () => []);
+  const context = { kind: 'context', id: 'a' } as const;
+  const before = names.keep(context);
+  names.noteRemoved('a');
+  expect(names.keep(context)).toEqual(before);
+});
