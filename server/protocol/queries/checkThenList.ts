@@ -1,4 +1,5 @@
 /** The steps of every list in VS Code: check the query, measure and ask if it is large, then list. */
+import { appliedFilters } from '#common/text/listFilters';
 import type { CheckResult, QueryProblem } from './check';
 import { failureIn } from '../messages/errors';
 import type { ListParams, ListQuery, Measure } from '../model';
@@ -93,7 +94,7 @@ async function mayReadPages(read: PlannedRead, steps: QuestionSteps): Promise<bo
   if (isSurelyLight || (await steps.hasAgreed()) || !steps.isWanted()) return true;
 
   // Small objects on the screen say nothing of the rest.
-  const whole = rest && weightOf(rest) === 'heavy' ? rest : await measureIfWanted(steps);
+  const whole = rest && weightOf(rest) === 'heavy' ? rest : await measureIfAllowed(query, steps);
   const measure = whole && firstOf(whole, most);
   if (!measure || weightOf(measure) === 'light') return true;
 
@@ -104,6 +105,16 @@ async function mayReadPages(read: PlannedRead, steps: QuestionSteps): Promise<bo
 function firstOf(whole: Measure, most: number): Measure {
   const keys = Number(whole.keys);
   return keys > most ? { ...whole, keys: String(most), bytes: (whole.bytes * most) / keys } : whole;
+}
+
+/** A server may allow a list only with its selector, which the sample lacks. The list must then answer for itself. */
+function measureIfAllowed(query: ListQuery, steps: QuestionSteps): Promise<Measure | undefined> {
+  return measureIfWanted(steps).catch((error: unknown) => {
+    const isForbidden = failureIn(error)?.status === 403;
+    if (!isForbidden || appliedFilters(query).length === 0) throw error;
+
+    return undefined;
+  });
 }
 
 async function measureIfWanted(steps: QuestionSteps): Promise<Measure | undefined> {

@@ -4,6 +4,7 @@ import { continued, continuedAlone, type ContinuedOutcome } from '#client/querie
 import { copyText } from '#client/queries/copies';
 import { Lists } from '#client/queries/lists';
 import { runnable } from '#client/queries/place';
+import { FailureError } from '#protocol/messages/errors';
 import type { ListEvent } from '#protocol/model';
 import { connected, FakeServer, FakeSource, query, total, handle } from '../support';
 import { done, fileOf, ListingServer, request, row } from './support';
@@ -44,6 +45,21 @@ describe('a list of a query file', () => {
     server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 30e6, budget: -1 });
     await expect(setup(server, false).run(true)).rejects.toThrow('canceled');
     expect(server.lists).toEqual([]);
+  });
+
+  it.each([
+    [403, 'spec.nodeName=a', 1],
+    [403, '', 0],
+    [429, 'spec.nodeName=a', 0],
+  ])('after a sample with %i and the selector %j, sends %i', async (status, selector, sent) => {
+    const server = new ListingServer(() => done());
+    const refusal = new FailureError({ code: 'etcd', sentence: 'No.', status });
+    server.answers['etcdList/measure'] = () => Promise.reject(refusal);
+    const asked = { ...query, labelSelector: '', fieldSelector: selector };
+    const lists = new Lists(server, () => Promise.resolve(false));
+    const run = lists.run({ query: asked, follow: true, handle }, vi.fn(), new FakeSource().token);
+    expect(await run.catch((error: unknown) => error)).toMatchObject(sent ? done() : refusal);
+    expect(server.lists).toHaveLength(sent);
   });
 
   it('ignores the events of other lists', async () => {
