@@ -52,8 +52,8 @@ export interface Workbench {
   openSetting(id: string): Promise<void>;
   readonly openSection: (page: string, anchor: string) => Promise<void>;
   runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
-  /** Calls `afterDialog` unless it knew the answer without asking. */
   hasAgreed(params: Params<'hasAgreed'>): boolean;
+  /** Calls `afterDialog` unless it knew the answer without asking. */
   confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
   showHistory(subject: Params<'showHistory'>): Promise<void>;
   showRecovery(params: Params<'showRecovery'>, token: CancellationToken): Promise<void>;

@@ -213,7 +213,7 @@ async function* readRestInPages(
 }
 
 /**
- * Reads one page of the rest of a failed stream. Retries with half the keys if the page exceeds the
+ * Reads one page of the rest of a failed stream. Retries with fewer keys if the page exceeds the
  * byte budget. Also returns the size used.
  */
 async function readPage(
