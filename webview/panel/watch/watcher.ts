@@ -36,21 +36,17 @@ export class Watcher {
     if (!isWanted()) return;
 
     const { run } = this.store.state;
-    const isExpired = before !== null && run?.failure?.status === 410;
-    const isWhole = run?.phase === 'done' && (watch.rows || run.total?.continue === '');
     try {
-      const listsAgain = isExpired || (isWhole && this.startRevision(run) === LIST_FIRST);
-      const isDeclined = listsAgain && !(await this.lists.mayListAgain(run, isWanted));
-      if (!isWanted()) return;
-
-      if (isDeclined) this.stop();
-      else if (isExpired) {
+      if (before && run?.failure?.status === 410) {
         // The watch lists again, so the run goes back to the pages that it had.
         const status = { kind: 'expired', retryInMs: 0 } as const;
         const patch = { status, expiredAt: Date.now(), resumeAfter: LIST_FIRST };
         this.store.dispatch({ type: 'watch', patch, run: before });
-        await this.follow(before, token);
-      } else if (isWhole) {
+        if (await this.mayListAgain(before, isWanted)) await this.follow(before, token);
+      } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
+        const listsAgain = this.startRevision(run) === LIST_FIRST;
+        if (listsAgain && !(await this.mayListAgain(run, isWanted))) return;
+
         this.change({ rows: watch.rows ?? run.rowChunks.flat() });
         await this.follow(run, token);
       } else this.stop();
@@ -62,6 +58,15 @@ export class Watcher {
   stop(status: WatchState['status'] = { kind: 'off' }): void {
     this.watching?.cancel();
     if (isOn(this.store.state.watch)) this.change({ status, incoming: [] });
+  }
+
+  /** Turns the watch off if the user declines its list. */
+  private async mayListAgain(run: Run, isWanted: () => boolean): Promise<boolean> {
+    const isAgreed = await this.lists.mayListAgain(run, isWanted);
+    if (!isWanted()) return false;
+
+    if (!isAgreed) this.stop();
+    return isAgreed;
   }
 
   private startRevision(run: Run): string {
