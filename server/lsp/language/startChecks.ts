@@ -56,11 +56,8 @@ export function startChecks(port: Connection, parts: LanguageParts, counts: Matc
   };
 
   const readFiles = async (): Promise<WorkspaceFiles | undefined> => {
-    const hasBegun = reading !== undefined;
     await readWorkspace();
     const watched = await reading;
-    if (!hasBegun) return watched?.files;
-
     checkers.past.pathsChanged();
     await watched?.catchUp();
 

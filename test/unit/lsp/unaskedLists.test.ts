@@ -6,6 +6,7 @@ import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { NOT_COUNTED } from '#protocol/reports/usage';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
+import { service, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
 import { useServer } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
@@ -180,4 +181,16 @@ describe('counting the matches', () => {
     await callTool([flag], 'explain', { query: '/api/v1/pods?labelSelector=app%3Dweb&limit=5' });
     expect(lists).toContain('pods by label');
   });
+});
+
+it('asks before it checks the selectors of a large cluster', async () => {
+  const metadata = { resourceVersion: '7', continue: 'next', remainingItemCount: 19_999 };
+  const page = { kind: 'ServiceList', metadata, items: [service('web', { app: 'web' })] };
+  const { kubeconfig } = await startFakeCluster([], {}, ({ pathname }) =>
+    pathname === '/api/v1/services' ? [200, page] : undefined,
+  );
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+  const all = { namespace: '', isConfirmed: false };
+  expect(await client.request('etcdList/checkCluster', all)).toEqual({ toRead: 20_000 });
 });

@@ -1,6 +1,8 @@
 /** The editor's two jobs that download whole objects from a context: a search, and a resource's report. */
 import { resolve } from 'node:path';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import type { UsageRequest } from '#engine/sources/source';
 import { readsAll } from '#protocol/queries/unlimited';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { listOnAnySource, query, useServer } from '#test/processes/lspClient';
@@ -8,9 +10,9 @@ import { listOnAnySource, query, useServer } from '#test/processes/lspClient';
 const server = useServer();
 afterEach(() => vi.unstubAllEnvs());
 
-async function connect() {
+async function connect(failures: Record<string, number> = {}) {
   const pods = Array.from({ length: 30 }, (_, i) => pod(`p${i}`, { app: i < 4 ? 'cart' : 'web' }));
-  vi.stubEnv('KUBECONFIG', (await startFakeCluster(pods)).kubeconfig);
+  vi.stubEnv('KUBECONFIG', (await startFakeCluster(pods, failures)).kubeconfig);
   const client = await server.start();
   await client.request('etcdList/connectContext', { context: 'prod' });
   return client;
@@ -72,4 +74,28 @@ it("reports on one resource, and names its largest object in the page's own tabl
   const report = await client.request('etcdList/usage', { runId: 'a', isExact: false, scope });
   expect(report.verdict[0]).toMatch(/^The resource pods has 30 objects/);
   expect(report.tables.at(-1)?.rows[0]?.item?.object).toMatchObject({ resource: 'pods' });
+});
+
+const POD_REPORT = { runId: 'a', isExact: false, scope: { resource: 'pods', namespace: '' } };
+
+it('reads a large resource to its end only after the user agrees', async () => {
+  const client = await connect();
+  const spy = vi.spyOn(ApiServerSource.prototype, 'measureUsage');
+  onTestFinished(() => spy.mockRestore());
+  function withLowBound(this: ApiServerSource, request: UsageRequest) {
+    return this.measureUsage({ ...request, maxBytes: 1 });
+  }
+
+  spy.mockImplementationOnce(withLowBound);
+  const waiting = await client.request('etcdList/usage', POD_REPORT);
+  expect(waiting.bytesToConfirm).toBeGreaterThan(0);
+
+  spy.mockImplementationOnce(withLowBound);
+  const report = await client.request('etcdList/usage', { ...POD_REPORT, mayReadLarge: true });
+  expect(report.verdict[0]).toMatch(/^The resource pods has 30 objects/);
+});
+
+it('says why the report on a resource failed', async () => {
+  const client = await connect({ pods: 403 });
+  await expect(client.request('etcdList/usage', POD_REPORT)).rejects.toThrow(/pods/);
 });

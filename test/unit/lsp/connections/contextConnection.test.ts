@@ -276,7 +276,7 @@ it('reads the metrics again on a refresh, unless the server is down', async () =
   expect(await client.request('etcdList/probe', null)).toMatchObject({
     unreachable: { cause: 'probe' },
   });
-  expect(requests.slice(before).map(({ url }) => url)).not.toContain('/metrics');
+  expect(requests.slice(before).filter(({ url }) => /metrics|readyz/.test(url ?? ''))).toEqual([]);
 });
 
 it('has no history to recover from, and no keys for `all`', async () => {
@@ -323,12 +323,14 @@ it.each([true, false])(
 );
 
 it("prices a run for the setting's version if the server hides its own", async () => {
-  const { client, state } = await connect(403, { kubernetesVersion: '1.30' });
+  const { client, state, requests } = await connect(403, { kubernetesVersion: '1.30' });
   state.hidesVersion = true;
   await client.request('etcdList/connectContext', { context: 'prod' });
+  const before = requests.length;
   await listOnAnySource(client, { resource: 'services', limit: '300' });
   const cost = await client.request('etcdList/etcdCost', { listId: 'list' });
   expect(cost.plan?.yours).toMatchObject({ version: '1.30', lane: { work: { servedBy: 'etcd' } } });
+  expect(requests.slice(before).map(({ url }) => url)).not.toContain('/version');
 });
 
 it('ranks a list although /metrics never ends', { timeout: 20_000 }, async () => {

@@ -198,6 +198,20 @@ it('refuses an etcd that needs a user, if the connection has none', async () => 
   });
 });
 
+it.each([
+  ['refuses a client certificate that names no etcd user', 'nobody', 'refused'],
+  ['accepts a client certificate whose user may not read everything', undefined, 'connected'],
+])('%s', async (_, unknownUser, expected) => {
+  const { open, reader } = connection([answer]);
+  const denied = { user: undefined, key: Uint8Array.of(1), rangeEnd: undefined, unknownUser };
+  reader.range = () => Promise.reject(scriptedError('permissionDenied').with({ denied }));
+  const outcome = await open.requireAnswer(new AbortController().signal).then(
+    () => 'connected',
+    () => 'refused',
+  );
+  expect(outcome).toBe(expected);
+});
+
 it('gives a list the count of its own prefix, and only once', () => {
   const { open } = connection([answer]);
   const [pods, nodes] = [Uint8Array.of(1), Uint8Array.of(2)];

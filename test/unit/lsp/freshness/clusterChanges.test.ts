@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { systemClock } from '#common/time/clock';
 import { deployment, service } from '#test/objects/kubeObjects';
-import { query, rowsOf } from '#test/processes/lspClient';
+import { listOnAnySource, query, rowsOf } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
 import { asBackup, asContext, asDemo, Cluster, type ClusterSource } from './cluster';
 import { Editor } from './editor';
@@ -12,6 +12,7 @@ const KILNS = 'kilns.pottery.example';
 const FILES = {
   'mail.yaml': stringify(service('mail', { app: 'mail' })),
   'silo.yaml': stringify(deployment('silo', { app: 'tower' })),
+  'idle.yaml': stringify(service('idle', { app: 'silo' })),
   'stock.etcdlist': 'kubectl get pods -A -l app=maul\n',
   'kilns.etcdlist': `kubectl get ${KILNS} -n shop --field-selector spec.glaze=blue\n`,
 };
@@ -77,6 +78,14 @@ describe('Run', () => {
       confirmed: false,
     });
     expect(rowsOf(editor.client, 'a')).toMatchObject([{ name: 'a' }]);
+  });
+
+  it("fills no custom resource's watch cache before the user agrees", async () => {
+    const { cluster, source, editor } = await start(asDemo);
+    cluster.kilns = { shortNames: [], fields: [] };
+    source.update();
+    const cached = { resource: KILNS, serveFrom: 'watchCache', limit: '5' } as const;
+    await expect(listOnAnySource(editor.client, cached)).rejects.toThrow(/^No watch cache of/);
   });
 
   it('stops calling a resource unknown once it has listed it, even without its CRD', async () => {
@@ -147,6 +156,22 @@ describe('Run', () => {
     expect((await editor.look()).problems).toEqual([]);
   });
 
+  it('keeps the count of all namespaces if it agrees with the list of one', async () => {
+    const { source, editor } = await start(asContext, 'stock.etcdlist');
+    const samples = () => source.requests.filter(({ url }) => url?.startsWith('/api/v1/pods?'));
+    const before = samples();
+    await editor.run({});
+    await editor.look();
+    expect(samples()).toEqual(before);
+  });
+
+  it('works while completion is off', async () => {
+    const source = await asContext(new Cluster());
+    const editor = await Editor.start(tempFolder(), { 'completion.enabled': false });
+    await source.connect(editor.client);
+    expect(await editor.run({ labelSelector: 'app=web' })).toMatchObject({ rows: ['web-1'] });
+  });
+
   it('corrects a lens that counts more than it has found', async () => {
     const { cluster, editor } = await start(asContext, 'mail.yaml');
     cluster.pods.delete('mail-2');
@@ -181,6 +206,20 @@ describe('Run', () => {
     cluster.minor = 36;
     source.update();
     expect(await editor.run({})).toMatchObject({ versions: ['1.36'] });
+  });
+
+  it('prices a later page for the version of the first, without reading it again', async () => {
+    const { cluster, source, editor } = await start(asDemo);
+    const { client } = editor;
+    const asked = { namespace: 'shop', limit: '2' };
+    const { total } = await listOnAnySource(client, asked);
+    await client.request('etcdList/etcdCost', { listId: 'list' });
+    cluster.minor = 36;
+    source.update();
+    const position = { listId: 'list', continueToken: total.continue, rows: 2 };
+    await listOnAnySource(client, asked, { listId: 'next', position });
+    const { plan } = await client.request('etcdList/etcdCost', { listId: 'next' });
+    expect(plan).toMatchObject({ got: { rows: 3 }, yours: { version: '1.30' } });
   });
 
   it("reads a context's metrics again only after an upgrade", async () => {
@@ -249,6 +288,21 @@ describe('Refresh', () => {
   });
 });
 
+it('looks up the resource only once when it opens a row of a context', async () => {
+  const { cluster, source, editor } = await start(asContext);
+  cluster.kilns = { shortNames: [], fields: [] };
+  await listOnAnySource(editor.client, { resource: KILNS, limit: '5' }, { cells: true });
+  const { key } = rowsOf(editor.client)[0]!;
+  const before = source.requests.length;
+  const row = { resource: KILNS, key, revision: '', reveal: false };
+  await editor.client.request('etcdList/openObject', row);
+  expect(source.requests.slice(before).map(({ url }) => url)).toEqual([
+    '/apis/pottery.example',
+    '/apis/pottery.example/v1',
+    '/apis/pottery.example/v1/namespaces/shop/kilns/a',
+  ]);
+});
+
 it('checks the workspace against the cluster as it is now', async () => {
   const { cluster, editor } = await start(asContext, 'silo.yaml');
   expect(await editor.checkWorkspace()).toMatchObject({ warnings: 1 });
@@ -290,7 +344,7 @@ describe('an old count', () => {
       await editor.look();
       return editor.hover('mail.yaml', 'app: mail');
     };
-    expect(await hoverLater(2)).toMatch(/2 of 3.*Matches: .*mail.*were read 2/s);
+    expect(await hoverLater(2)).toMatch(/2 of 3.*Matches: \[Pod mail.*were read 2/s);
     cluster.pods.delete('mail-1');
     cluster.pods.delete('mail-2');
     expect(await hoverLater(4)).toMatch(/^(?!.*Matches:).*Selects none/s);
@@ -318,6 +372,13 @@ it('keeps both the names and the count of a sample in a hover, although they dif
   await editor.open('mail.yaml');
   await editor.look();
   expect(await editor.hover('mail.yaml', 'app: mail')).toMatch(/sample.*Matches: /s);
+});
+
+it('keeps both the count and a workload without Pods in a hover', async () => {
+  const { editor } = await start(asContext, 'idle.yaml');
+  expect(await editor.hover('idle.yaml', 'app: silo')).toMatch(
+    /Selects none.*Matches: .* of \[Deployment silo/s,
+  );
 });
 
 describe('a backup', () => {

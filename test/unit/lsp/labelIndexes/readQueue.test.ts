@@ -127,6 +127,16 @@ describe('ReadQueue', () => {
     expect(begun).toEqual(['b']);
   });
 
+  it('cancels a waiting or a running job, and no other', async () => {
+    const { begun, stopped, job, queue } = jobs();
+    for (const id of ['a', 'b', 'c']) queue.ask(job(id));
+    queue.cancel('c');
+    expect(stopped).toEqual([]);
+    queue.cancel('a');
+    await settle();
+    expect([stopped, begun]).toEqual([['a'], ['a', 'b']]);
+  });
+
   it('queues at most 100 jobs and drops the oldest', async () => {
     const { begun, job, finish, queue } = jobs();
     queue.ask(job('running'));

@@ -2,8 +2,9 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
+import { systemClock } from '#common/time/clock';
 import { OpenCharts, type ChartParts } from '#lsp/language/openCharts';
 import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspaceFiles';
 import { tempFolder } from '#test/tempFolder';
@@ -56,6 +57,18 @@ describe('the limits of a search', () => {
       expect([...files.unfinished]).toEqual([root]);
     },
   );
+
+  it('lets other requests in while it looks for changes on a slow disk', async () => {
+    // At a limit no folder is read, which would let them in too.
+    const { files } = await search(MIXED, { files: 2 });
+    let now = 0;
+    const clock = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => (now += 100));
+    onTestFinished(() => clock.mockRestore());
+    const request = vi.fn();
+    setImmediate(request);
+    await files.findChanges();
+    expect(request).toHaveBeenCalled();
+  });
 
   it('does not take the files beyond a limit for new ones', async () => {
     const { files } = await search(MIXED, { files: 2 });

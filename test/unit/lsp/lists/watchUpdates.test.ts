@@ -4,7 +4,7 @@ import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
 import { takeHandle } from '#protocol/messages/handle';
 import type { WatchUpdate } from '#protocol/messages/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
+import { connectTo, listOnAnySource, query, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
 
@@ -37,7 +37,17 @@ async function connect() {
       ? [update]
       : [update, ...(await readUntil(last))];
   };
-  return { client, store: etcd.store, put, watch, next, readUntil };
+
+  /** Watches until a step of this kind, and returns the changes that the rows name. */
+  const changesUntil = async (last: string, over: object) => {
+    const stop = new CancellationTokenSource();
+    const ended = refusalOf(client.request('etcdList/watch', { ...params, ...over }, stop.token));
+    const rows = (await readUntil(last)).flatMap(({ steps }) => steps);
+    stop.cancel();
+    await ended;
+    return rows.flatMap((step) => ('row' in step ? (step.row.changes ?? []) : []));
+  };
+  return { client, store: etcd.store, put, watch, next, readUntil, changesUntil };
 }
 
 it('sends all changes in bounded updates, and ends with the connection', async () => {
@@ -106,7 +116,7 @@ it('refuses a second watch with the same ID', async () => {
 });
 
 it('names the first change of an object on any page of the list, and counts it once after a pause', async () => {
-  const { client, store, put, readUntil } = await connect();
+  const { client, store, put, changesUntil } = await connect();
   put('second', 'web');
   const paged = query({ limit: '1' });
   const list = (listId: string, more = {}) =>
@@ -120,22 +130,35 @@ it('names the first change of an object on any page of the list, and counts it o
   const { total } = await list('one');
   await list('two', { position: { continueToken: total.continue, listId: 'one', rows: 1 } });
   await list('of a query file', { query: query({ resource: 'nodes' }), silent: true });
+  await list('of the same query in a file', { silent: true });
   const revision = String(store.revision);
   put('first', 'db');
   put('second', 'db');
   put('last', 'db');
 
-  const watchChanges = async () => {
-    const stop = new CancellationTokenSource();
-    const params = { watchId: 'w', query: paged, revision };
-    const ended = refusalOf(client.request('etcdList/watch', params, stop.token));
-    const rows = (await readUntil('ADDED')).flatMap(({ steps }) => steps);
-    stop.cancel();
-    await ended;
-    return rows.flatMap((step) => ('row' in step ? (step.row.changes ?? []) : []));
-  };
-
+  const watchChanges = () => changesUntil('ADDED', { query: paged, revision });
   const once = { text: 'metadata.labels.app', count: 1 };
   expect(await watchChanges()).toMatchObject([once, once]);
   expect(await watchChanges()).toMatchObject([once, once]);
+});
+
+it('names a change that only a later run of the query has listed', async () => {
+  const { client, store, put, changesUntil } = await connect();
+  const revision = String(store.revision);
+  put('first', 'db');
+  put('first', 'mail');
+  await listOnAnySource(client, { limit: '5' });
+  put('last', 'db');
+  const changes = await changesUntil('ADDED', { query: query({ limit: '5' }), revision });
+  expect(changes.map(({ text }) => text)).toContain('metadata.labels.app');
+});
+
+it('does not compare a new object with one that an earlier list already lacked', async () => {
+  const { store, put, changesUntil } = await connect();
+  const listAgain = () => changesUntil('watching', { query: query() });
+  await listAgain();
+  store.delete(Buffer.from('/registry/pods/a/first'));
+  await listAgain();
+  put('first', 'db');
+  expect(await listAgain()).toEqual([]);
 });

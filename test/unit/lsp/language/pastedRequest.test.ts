@@ -2,11 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { range } from '#test/lists/shards';
 import { startClient, type Client } from '#test/processes/lspClient';
 import { pastedRequests } from '#test/reports/pastedRequests';
+import { inThisThread } from '../../support/inThisThread';
 
 let client: Client;
 
 beforeAll(async () => {
-  client = await startClient();
+  client = await startClient({}, inThisThread);
 });
 
 afterAll(() => client.stop());
@@ -53,6 +54,7 @@ describe('a pasted request', () => {
   it.each<[string, string[] | undefined]>([
     ['kubectl get pods -A -w', [watch]],
     ['list pods --watch', [watch]],
+    ['list pods --limit=5 --follow', [expect.stringMatching(/^--follow has no effect/) as string]],
     ['GET /api/v1/pods?watch=true', [watch]],
     ['https://cluster.test/api/v1/pods?watch=1', [server, watch]],
     ['curl "https://cluster.test/api/v1/pods?watch=true"', [server, watch]],
