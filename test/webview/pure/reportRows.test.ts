@@ -1,5 +1,6 @@
-/** What a report's rows do. */
+/** The order of a report's rows, and what they do. */
 import { expect, it, vi } from 'vitest';
+import { ProgramTable } from '../../../webview/audit/programs';
 import { actionOf } from '../../../webview/usage/resourceTree';
 
 it('offers to measure a resource whose objects were not read, and not to list it', () => {
@@ -11,4 +12,17 @@ it('offers to measure a resource whose objects were not read, and not to list it
   action?.run();
   expect(action?.title).toBe('Measure pods');
   expect(send.mock.calls).toEqual([[{ kind: 'measure', list }]]);
+});
+
+it.each([
+  [true, 9],
+  [false, 11],
+])('shows a quiet program with a remark before "Show more": %s', (showsNotableRows, place) => {
+  const rows = Array.from({ length: 12 }, (_, n) => ({
+    item: { caller: `p${n}`, counts: { load: 12 - n }, ...(n === 11 && { notable: 'remark' }) },
+  }));
+  const report = { shown: { tables: [{ columns: [], rows }] } };
+  const props: unknown = { report, measure: 'load', showsNotableRows };
+  const view = ProgramTable(props as Parameters<typeof ProgramTable>[0]);
+  expect(view.props).toHaveProperty(['table', 'rows', place, 'item', 'caller'], 'p11');
 });
