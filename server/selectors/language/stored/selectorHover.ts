@@ -92,10 +92,12 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
   const misspellings = index ? findMisspellings(selector, index) : [];
   const count = index && countMatches(selector, index);
   const selected = index && count !== undefined ? matchText(count, index) : noun.plural;
+  // Without any object, `selected` ends with a clause that "by" cannot follow.
+  const hasNoObjects = count !== undefined && index?.coverage.total === 0;
   const shown = selector.requirements.slice(0, MAX_SHOWN);
   const hidden = selector.requirements.length - shown.length;
   return [
-    `Selects ${escapeMarkdown(selected)} by:`,
+    `Selects ${escapeMarkdown(selected)}${hasNoObjects ? '. It would select' : ''} by:`,
     '',
     ...shown.flatMap((requirement) => [
       `- ${requirementText(requirement, selector, index)}`,

@@ -154,6 +154,12 @@ describe('a hover', () => {
     expect(read(selectorHover(others, index))).toMatch(/match too: 5 without the label$/);
   });
 
+  it('says in a whole sentence that the namespace has no objects', () => {
+    expect(read(selectorHover(nginx, indexOf([])))).toMatch(
+      /^Selects nothing: there are no Pods in web\. It would select by:\n/,
+    );
+  });
+
   it('says how a sample was taken', () => {
     expect(read(selectorHover(nginx, indexOf(objects, { total: 4210, unreadable: 2 })))).toContain(
       'Estimated from a sample of 20 of 4,210 Pods; 2 could not be read.',
