@@ -77,7 +77,6 @@ describe('ObjectDocuments', () => {
   it('offers the links that have a query, but only on the connection that read the object', async () => {
     const query = { ...defaultQuery, resource: 'events' };
     const links = {
-      pods: { query, filter: 'a' },
       events: { query },
       owner: { whyNot: 'Pod a has no owner.' },
     };
