@@ -169,6 +169,7 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/selectors/language/selectors/mistakes.ts',
     'server/selectors/language/selectors/selectableFields.ts',
     'server/selectors/language/selectors/selectorAdvice.ts',
+    'server/selectors/language/selectors/valueLists.ts',
   ]);
   expect(inputsOf('server/lsp/main.ts').some(isEngine)).toBe(true);
 });

@@ -1,6 +1,9 @@
 /** Suggests `app in (a,b)` for `app=a,app=b` and `app=a,b`, since a comma means AND. */
-import { clipped } from '#common/text/shorten';
+import { truncate } from '#common/text/escape';
 import type { PlacedRequirement } from './contradictions';
+
+/** A message quotes at most this many characters. */
+const MAX_QUOTED = 200;
 
 /**
  * The advice for each key that seems to be given several values. `isValue` says whether a word that
@@ -21,7 +24,7 @@ export function valueListAdvice(
 
   const advice = new Map<string, string>();
   for (const [key, values] of lists) {
-    const list = clipped(`${key} in (${[...values].join()})`);
+    const list = truncate(`${key} in (${[...values].join()})`, MAX_QUOTED);
     if (values.size > 1) {
       advice.set(key, `A comma means AND: for any of the values, write ${list}.`);
     }

@@ -2,9 +2,11 @@
 import { isScalar, type Document } from 'yaml';
 import { encodeText } from '#common/sourceText/encodeText';
 import type { Span } from '#common/sourceText/span';
-import { cellText } from '#common/text/escape';
-import { clipped } from '#common/text/shorten';
+import { cellText, truncate } from '#common/text/escape';
 import { spanFix, type CodeAction } from '../diagnostics';
+
+/** A message quotes at most this many characters. */
+const MAX_QUOTED = 200;
 
 export interface UnknownTag {
   /** From the tag to the end of its value. */
@@ -39,8 +41,8 @@ export function findUnknownTag(text: string, node: unknown): UnknownTag | undefi
   const quoted = /["'&]/.test(written) ? undefined : encodeText(written, 'yaml');
   return {
     span,
-    name: cellText(clipped(name)),
-    value: cellText(clipped(value)),
+    name: cellText(truncate(name, MAX_QUOTED)),
+    value: cellText(truncate(value, MAX_QUOTED)),
     isFunction: /^![^\s,]+\s+[^\s,]/.test(written),
     fixes: quoted === undefined ? [] : [spanFix('Add quotes', span, quoted)],
   };
