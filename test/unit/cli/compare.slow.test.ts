@@ -195,10 +195,11 @@ describe('compare', () => {
     });
     expect([code, rows]).toEqual([0, []]);
     expect(questions).toEqual(['Read it in 4 ways, each 2 times? [y/N] ']);
-    expect(notes.slice(0, 10)).toEqual([
+    expect(notes.slice(0, 11)).toEqual([
       expect.stringMatching(
         /^The comparison reads the first page of this list 8 times from this etcd, about /,
       ),
+      expect.stringMatching(/all\.$/),
       '',
       expect.stringMatching(/^WAY +REQUESTS +KEYS +BYTES$/),
       expect.stringMatching(/^Doubling pages +(~4|\d to \d) +~?\d/),

@@ -13,6 +13,13 @@ import { tempFolder } from '#test/tempFolder';
 const EDGE = 'pods -n yard -l tier=edge';
 const COMPACTED = 'compact_rev_key';
 const STARTED = { 'ranges/servicenodeports': {} };
+const EVENT = {
+  'events/shop/a.1': {
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name: 'a.1', namespace: 'shop' },
+  },
+};
 
 function serverPod(name: string, version: string, ...flags: string[]) {
   const args = ['--etcd-servers=https://main.test', ...flags];
@@ -87,7 +94,7 @@ it.each([
 );
 
 it('says who serves resourceVersion=0, and that only a cache ignores its limit', async () => {
-  const run = await etcdWith(serverPod('a', 'v1.34.3'));
+  const run = await etcdWith({ ...serverPod('a', 'v1.34.3'), ...EVENT });
   const anyRevision = '-A --limit=5 --resource-version=0';
   expect(await run(`get pods ${anyRevision}`)).toContain('its watch cache ignores the limit');
 
@@ -109,7 +116,7 @@ it('takes the oldest of several API servers, and says that they differ', async (
 });
 
 it('gives each version that differs if none is stored', async () => {
-  const run = await etcdWith(STARTED);
+  const run = await etcdWith({ ...STARTED, ...EVENT });
   expect(await run(`get ${EDGE} --limit=10`)).toContain(
     '(unknown version, default settings): before 1.31, it would read 10 keys from etcd in 1 request; since 1.31, it would read no keys from etcd, and scan 11 to 100 Pods in its watch cache.',
   );

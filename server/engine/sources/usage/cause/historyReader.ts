@@ -170,6 +170,7 @@ export async function addStoredHistory(
     if (known === undefined) {
       history.origin = originOfValue(totals.places.find(key), old.value()).family;
     }
+
     addRevision(history, old);
   });
   const all = open.sorted();
