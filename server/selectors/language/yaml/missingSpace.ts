@@ -19,16 +19,20 @@ const LABELS_KEY = /(?:labels|annotations|selector|pairs):\s*(?:[#&]|$)/i;
 export function addSpaceFix(
   text: string,
   { start, end }: Span,
-  isLabel = isBelowLabels(text, start),
+  isKnownLabel?: boolean,
 ): CodeAction[] {
-  const edits = [...text.slice(start, end).matchAll(KEY_AND_VALUE)].map((match): Edit => {
+  const matches = [...text.slice(start, end).matchAll(KEY_AND_VALUE)];
+  if (matches.length === 0) return [];
+
+  const isLabel = isKnownLabel ?? isBelowLabels(text, start);
+  const edits = matches.map((match): Edit => {
     const [, key = '', value = ''] = match;
     const at = start + match.index + key.length;
     const needsQuotes = isLabel && parsePlainScalar(value).as !== 'string';
     if (needsQuotes) return { span: { start: at, end: at + value.length }, text: ` "${value}"` };
     return { span: { start: at, end: at }, text: ' ' };
   });
-  return optionalFix('Add a space', edits.length > 0 ? edits : undefined);
+  return optionalFix('Add a space', edits);
 }
 
 /** Whether the nearest line above with a smaller indent opens a map of labels. The text need not be valid YAML. */
