@@ -54,6 +54,6 @@ const MAX_TAG_LENGTH = 320;
 /** Drops the errors about a comma directly after a tag, which Go's parser accepts. */
 export function acceptCommasInTags(text: string, document: Document.Parsed): void {
   const followsTag = (at: number): boolean =>
-    /(?:^|\s)![^\s,]*,$/.test(text.slice(Math.max(0, at - MAX_TAG_LENGTH), at + 1));
+    text[at] === ',' && /(?:^|\s)![^\s,]*$/.test(text.slice(Math.max(0, at - MAX_TAG_LENGTH), at));
   document.errors = document.errors.filter(({ pos }) => !followsTag(pos[0]));
 }
