@@ -71,7 +71,7 @@ export class FormerNames {
   }
 
   /**
-   * Finds renames in the settings, whoever wrote them: an address has moved to another name. Call
+   * Finds renames in the settings, also by hand: an address has moved to another name. Call
    * at the start and after each change. Returns the next name for each former one.
    */
   follow(): ReadonlyMap<string, string> {

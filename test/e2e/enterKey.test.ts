@@ -104,7 +104,7 @@ const CASES: readonly Case[] = [
     name: 'down.sh',
     above: GET,
     start: '|',
-    // A late answer would mark the first row again, so the list is opened anew.
+    // A late answer would mark the first row again, so the list is opened again.
     steps: ['app=webs', { row: 'webshop' }, ESCAPE, SUGGEST, { row: 'webshop' }, DOWN, ENTER],
     end: 'app=webstore|',
   },

@@ -26,7 +26,7 @@ export interface WorkspaceParts {
 
 /**
  * Says which objects of the workspace a selector matches, and what "Check selectors in workspace"
- * holds against that. Undefined if the workspace cannot tell, or if a diagnostic says that it misses.
+ * finds wrong with it. Undefined if the workspace cannot tell, or if a diagnostic says that it misses.
  */
 export async function selectedInWorkspace(
   { analyses, editor, isWorkspaceRead }: WorkspaceParts,

@@ -56,7 +56,7 @@ it.each([
     { ...built('cart', ''), 'prod/kustomization.yaml': overlay('transformers: [labels.yaml]') },
     /^Selects Pod a .*\n\nNot checked, since an overlay may change it/,
   ],
-])('tells of %s', async (_, files, expected) => {
+])('describes %s', async (_, files, expected) => {
   expect(await hoverIn(files)).toMatch(expected);
 });
 
