@@ -49,7 +49,7 @@ export function figuresOf(run: Run): PinnedFigures {
   const scanned = isKnown(lane) && servedByOf(lane) === 'cache' ? lane.work.scanned : undefined;
 
   // The history may have dropped some of the requests, but the totals have them all.
-  const { requests, bytes } = progressOf(run);
+  const { requests, bytes, returned } = progressOf(run);
   const total = isRunning(run) ? null : run.total;
   return {
     run: { ...run, rowChunks: [] },
@@ -60,7 +60,8 @@ export function figuresOf(run: Run): PinnedFigures {
     etcdRequests: likelyOf(lane, 'requests'),
     requests: total ? listCost(total).requests : requests,
     bytes: toFigure(got.bytes ?? bytes).likely,
-    returned: toFigure(got.rows ?? 0).likely,
+    // The plan has the objects that an API server sent, of which a search keeps only some.
+    returned: total?.returned ?? returned,
     pages: barsOf(run),
   };
 }
