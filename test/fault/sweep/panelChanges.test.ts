@@ -68,6 +68,8 @@ const QUICK = [
 ];
 const GROWN = 'run on jobs, fetch all, the jobs grow';
 const LONGER = [
+  'run on jobs without a limit, the jobs grow, watch?',
+  'run on jobs, fetch all, watch, watch, the jobs grow, etcd is compacted, watch?',
   ...['filter by a label', 'run in larger pages', 'reload'].map((name) => `${GROWN}, ${name}?`),
   'the jobs grow, run on jobs, next page, fetch all?, watch?, search in jobs?, run on jobs without a limit?',
   `${GROWN}, agree from now on, run again?, run again, decline from now on, run, reload, run on jobs, fetch all?`,

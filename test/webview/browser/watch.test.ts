@@ -301,6 +301,7 @@ describe.skipIf(noBrowser)('Watch', () => {
     expect(await footer()).toMatch(/^201 rows · complete · read at/);
     expect(await rowOf(1).getAttribute('data-change')).toBeNull();
     await toggle().click();
+    await expect.poll(() => panel.host.called('watch')).toHaveLength(2);
     await panel.run();
     await panel.says(/^100 of 200 rows/);
     expect(panel.host.called('watch')[1]).toMatchObject({ revision: '98999' });

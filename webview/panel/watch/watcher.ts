@@ -1,8 +1,10 @@
 /** Turns the watch of the shown run on and off, and fetches its updates. */
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
+import { SERVER_FILTERS } from '#common/text/listFilters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
+import { MAX_LIGHT_BYTES } from '#protocol/queries/unlimited';
 import { failureOfError } from '../failures';
-import { handleOfRun, type Run } from '../run/run';
+import { handleOfRun, progressOf, type Run } from '../run/run';
 import type { Store } from '../store';
 import { afterUpdate, isOn, noWatch, type WatchState } from './watchState';
 
@@ -14,6 +16,22 @@ interface WatchedLists {
 
 /** A watch from this revision begins with a list of its own. */
 const LIST_FIRST = '0';
+/** An API server's watch cache keeps the changes of at least this long, and sends them one by one. */
+const RECENT_MS = 60_000;
+
+/**
+ * Whether to measure a list again before its watch catches up. That reads all changes since the
+ * rows were current, or the whole list if their revision has expired.
+ */
+function mayHaveBecomeLarge(run: Run, currentAt = run.at): boolean {
+  const wasLarge = progressOf(run).bytes > MAX_LIGHT_BYTES;
+  if (wasLarge) return false;
+  if (!run.served) return true;
+
+  // A sample cannot tell how much of a resource a selector matches.
+  const hasSelector = SERVER_FILTERS.some(({ name }) => run.query[name]?.trim());
+  return !hasSelector && Date.now() - currentAt > RECENT_MS;
+}
 
 export class Watcher {
   private watching: CancellationTokenSource | undefined;
@@ -44,8 +62,7 @@ export class Watcher {
         this.store.dispatch({ type: 'watch', patch, run: before });
         if (await this.mayListAgain(before, isWanted)) await this.follow(before, token);
       } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
-        const listsAgain = this.startRevision(run) === LIST_FIRST;
-        if (listsAgain && !(await this.mayListAgain(run, isWanted))) return;
+        if (!(await this.mayBegin(run, isWanted))) return;
 
         this.change({ rows: watch.rows ?? run.rowChunks.flat() });
         await this.follow(run, token);
@@ -58,6 +75,15 @@ export class Watcher {
   stop(status: WatchState['status'] = { kind: 'off' }): void {
     this.watching?.cancel();
     if (isOn(this.store.state.watch)) this.change({ status, incoming: [] });
+  }
+
+  /** Asks if the watch of a complete run is likely to begin with a large read. */
+  private async mayBegin(run: Run, isWanted: () => boolean): Promise<boolean> {
+    if (this.startRevision(run) === LIST_FIRST) return this.mayListAgain(run, isWanted);
+    if (!mayHaveBecomeLarge(run, this.store.state.watch.currentAt)) return true;
+
+    // If the sample fails, the watch reports the reason itself, and keeps trying.
+    return this.mayListAgain(run, isWanted).catch(isWanted);
   }
 
   /** Turns the watch off if the user declines its list. */
