@@ -85,6 +85,9 @@ it.each([
   'run, next page, sort, run again, reload',
   'open the context, run, next page, next page, copy the command, reload',
   'run at an old revision without a limit, run in pages',
+  'open the context, run the default query, pin, search',
+  'paste, reload',
+  'paste, stop fetching all, next page',
 ])('keeps the list through: %s', async (sequence) => {
   const names = ['open the etcd', ...sequence.split(', ')];
   expect(await play(await startClusters(), names)).toEqual(names);

@@ -170,7 +170,6 @@ async function repeat(editor: Editor, { source, total, failure }: HistoryEntry):
   await controller.lists.run();
   await settle();
   expect(editor.state.run).toMatchObject({ past: false, source });
-  expect(editor.state.tab, 'the open tab').toBe('rows');
   expect({ ...editor.state.run?.query }).toEqual({ ...emptyQuery, ...query });
   if (!failure) expect(rowsOf(editor), 'the rows of the entry').toHaveLength(total.returned);
 }
@@ -182,6 +181,7 @@ const fromHistory = (index: number): Move => ({
     const entry = editor.state.history.toSorted((a, b) => b.at - a.at)[index]!;
     historyEntries(editor.controller)[index]!.act();
     await repeat(editor, entry);
+    expect(editor.state.tab, 'the tab after History').toBe('rows');
     if (views.has(entry.at)) expect(screenOf(editor).view).toEqual(views.get(entry.at));
   },
 });
@@ -267,13 +267,13 @@ export const MOVES: Readonly<Record<string, Move>> = {
     isOffered: hasMore,
     act: async (editor) => {
       const { rowCount, query, phase } = editor.state.run!;
-      const pages = Math.floor(rowCount / (Number(query.limit) || Infinity));
+      const pages = rowCount / (Number(query.limit) || Infinity);
       editor.controller.lists.nextPage();
       await settle();
 
-      // Stop may come between the last row of a page and its end.
+      // Stop may come between the last row of a page and its end. The last page may be short.
       const isRepeated = phase === 'stopped' && rowsOf(editor).length === rowCount;
-      await expectPages(editor, isRepeated ? Math.max(1, pages) : pages + 1);
+      await expectPages(editor, isRepeated ? Math.max(1, Math.ceil(pages)) : Math.floor(pages) + 1);
       expect(editor.state.run?.phase).toBe('done');
     },
   },
@@ -370,11 +370,13 @@ export const MOVES: Readonly<Record<string, Move>> = {
     act: async (editor) => {
       const { source, total } = editor.state.run!;
       const { view } = screenOf(editor);
+      const { tab } = editor.state;
       const wasPinned = showsPinnedRun(editor);
       await editor.reloadWindow();
       await settle();
       if (wasPinned) expect(showsPinnedRun(editor), 'the run is still the pinned one').toBe(true);
       await repeat(editor, { source, total } as HistoryEntry);
+      expect(editor.state.tab, 'the tab after a reload').toBe(tab);
       expect(screenOf(editor).view).toEqual(view);
     },
   },
