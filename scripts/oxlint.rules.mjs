@@ -36,7 +36,7 @@ export const MAY_IMPORT = {
     ...engine('lists labelIndex samples store kube etcd scrape ownMetrics'),
     'server/protocol',
   ],
-  'server/engine/lists': engine('store kube etcd ownMetrics'),
+  'server/engine/lists': [...engine('store kube etcd ownMetrics'), 'server/protocol'],
   'server/engine/labelIndex': engine('store kube'),
   'server/engine/samples': engine('store kube etcd'),
   'server/engine/store': [...engine('kube etcd scrape ownMetrics'), 'server/protocol'],

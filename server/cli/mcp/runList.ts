@@ -2,6 +2,7 @@
 import { sum } from '#common/collections/sum';
 import { bytesText, mebibytes } from '#common/text/numbers';
 import type { Figure } from '#common/text/estimatedFigure';
+import { ALL_IS_NOT_ALL, EVERY_KIND } from '#common/text/keyPrefix';
 import { FILTERS, type FilterName } from '#common/text/listFilters';
 import type { RequestCost } from '#explain/cost/model';
 import type { ExplainAnswer } from '../explain/explainOutput';
@@ -31,17 +32,15 @@ export async function runBoundedList(input: ListInput, call: ToolCall): Promise<
     );
   }
 
-  const list = [
-    resource,
-    ...connectionWords,
-    ...flagsOf({
-      namespace,
-      ...Object.fromEntries(OFFERED_FILTERS.map(({ flag, name }) => [flag.slice(2), input[name]])),
-      limit,
-      continue: input.continue,
-      'resource-version': resourceVersion,
-    }),
-  ];
+  const filters = OFFERED_FILTERS.map(({ flag, name }) => [flag.slice(2), input[name]] as const);
+  const scope = [...connectionWords, ...flagsOf({ namespace, ...Object.fromEntries(filters) })];
+  if (resource === 'all') {
+    call.offer(['get', EVERY_KIND, ...scope]);
+    throw new ToolError(`${ALL_IS_NOT_ALL}. Name one resource, or let the user list every kind`);
+  }
+
+  const position = { limit, continue: input.continue, 'resource-version': resourceVersion };
+  const list = [resource, ...scope, ...flagsOf(position)];
   const command = ['get', ...list, '--output=name'];
   const cost = source === 'context' ? await refuseIfLarge(list, command, call) : undefined;
 

@@ -1,5 +1,6 @@
 /** The error for a user who named no source, and has no etcd at the default endpoint. */
 import { isPrefix } from '#engine/lists/request';
+import { refusePrefixOnContext } from '#engine/sources/apiServer/everyKind/refusal';
 import type { Plan } from '../args/commandPlan';
 import { DEFAULT_ENDPOINT } from '../args/connection';
 import { parseArgs } from '../args/parse';
@@ -37,8 +38,9 @@ function runsOnContext(plan: Plan | undefined): boolean {
   if (plan.command === 'usage') return !isPrefix(plan.scope);
   if (plan.command !== 'get') return true;
 
-  const { request, table, keysOnly, explain, revision, serveFrom } = plan;
-  if (isPrefix(request) || keysOnly || table.showStorage || revision !== undefined) return false;
+  const { request, table, keysOnly, explain, revision, serveFrom, watch } = plan;
+  if (isPrefix(request) && refusePrefixOnContext(request, watch !== undefined)) return false;
+  if (keysOnly || table.showStorage || revision !== undefined) return false;
   if (explain || request.skipUnreadable || request.stream !== 'auto') return false;
   return serveFrom.kind === 'etcd';
 }

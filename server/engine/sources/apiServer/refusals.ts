@@ -9,6 +9,19 @@ const REMEMBERED_MS = 15 * 60_000;
 /** `/version`, and the documents that list the groups, versions and resources. */
 const DISCOVERY_PATH = /^\/(?:version|api(?:\/[^/]+)?|apis(?:\/[^/]+){0,2})$/;
 
+/**
+ * A role that may list none of these rarely allows any other resource. Namespaces
+ * would prove nothing: many clusters let everybody list them.
+ */
+export const EVERYDAY_RESOURCES: ReadonlySet<string> = new Set([
+  'pods',
+  'services',
+  'configmaps',
+  'deployments.apps',
+  'nodes',
+  'persistentvolumes',
+]);
+
 interface Refusal {
   readonly error: StatusError;
   /** By the wall clock, which also runs during a sleep. */

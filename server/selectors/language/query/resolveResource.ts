@@ -5,6 +5,7 @@ import { goQuote } from '#common/go/goText';
 import { qualifiedName } from '#common/cluster/groupResource';
 import { nearest } from '#common/input/nearest';
 import { cellText } from '#common/text/escape';
+import { ALL_IS_NOT_ALL, EVERY_KIND } from '#common/text/keyPrefix';
 import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
 import { isMetricsGroup, NOT_STORED } from '#engine/kube/resources/notStored';
 import {
@@ -70,7 +71,7 @@ export interface ResolvedResource {
   readonly target: SelectorTarget;
 }
 
-/** Looks up a resource as kubectl names it. Undefined, with a diagnostic, if the name is empty. */
+/** Looks up a resource as kubectl names it. Undefined, with a diagnostic, if the name is empty or `all`. */
 export function resolveKubectlResource(
   { text, anchor }: OptionValue,
   options: QueryFileOptions,
@@ -91,6 +92,12 @@ export function resolveKubectlResource(
   const custom = findCustomResource(word, found?.resource, options);
   if (custom !== undefined) return customResourceOf(custom, found?.version ?? '');
   if (found !== undefined) return unverifiedResource(word, qualifiedName(found.resource));
+
+  if (word === 'all') {
+    const message = `${ALL_IS_NOT_ALL}. For every kind, list the prefix ${EVERY_KIND}.`;
+    diagnostics.push(diagnostic('query', message, anchor));
+    return undefined;
+  }
 
   diagnostics.push(unknownResourceDiagnostic(text, options));
   return unverifiedResource(word, word);

@@ -1,0 +1,1 @@
+export declare function sum(values: Iterable<number>): number;

@@ -1,0 +1,106 @@
+/** Words what a list of every kind on a context has covered, for all front ends. */
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import type { ServedPage } from '../costs/served';
+import { GAP_REASONS, type KindsGap, type KindsSearched } from '../queries/kindsSearched';
+
+/** So many kinds and groups are named for each reason, in the short form. */
+const MAX_NAMES = 4;
+
+const REASONS: Readonly<Record<KindsGap['why'], string>> = {
+  forbidden: 'Forbidden',
+  noAnswer: 'No answer',
+  failed: 'Failed',
+  throughKubectl: 'Not listed, since kubectl would fetch their values',
+  wholeSecrets: 'Left out, since only their metadata was fetched',
+  limit: 'Beyond the limit',
+};
+
+const groupOf = (kind: string): string => kind.replace(/^[^.]*\.?/, '');
+
+const countMissed = ({ gaps }: KindsSearched): number => gaps.flatMap(({ kinds }) => kinds).length;
+
+/** `all 37 kinds`, or `24 of 190 kinds`. */
+function searchedText(record: KindsSearched): string {
+  const { searched, gaps } = record;
+  const missed = countMissed(record);
+  if (missed > 0) return `${thousands(searched)} of ${counted(searched + missed, 'kind')}`;
+  return `${gaps.length === 0 ? 'all ' : ''}${counted(searched, 'kind')}`;
+}
+
+/** The progress of a running list. */
+export const kindsDoneText = ({ done, total }: NonNullable<ServedPage['kinds']>): string =>
+  `${thousands(done)} of ${counted(total, 'kind')} done`;
+
+/** For a list without rows. Begins in lower case. */
+export function nothingFoundText(record: KindsSearched): string {
+  const { missingNamespace, gaps, searched } = record;
+  if (missingNamespace !== undefined) {
+    return `nothing found: the namespace ${cellText(missingNamespace)} does not exist`;
+  }
+
+  return `nothing found in ${gaps.length === 0 ? counted(searched, 'kind') : searchedText(record)}`;
+}
+
+/** What was searched, and what such a list leaves out by design. Begins in lower case. */
+export function coverageText(record: KindsSearched): string {
+  const { clusterScoped, computed } = record;
+  const searched = `searched ${searchedText(record)}`;
+  const more = `all namespaces would add ${thousands(clusterScoped)} more, such as ClusterRoles`;
+  const parts = clusterScoped > 0 ? [`${searched} of this namespace`, more] : [searched];
+  if (computed.length > 0) {
+    parts.push(`left out, since they cannot be watched: ${cellText(computed.join(', '))}`);
+  }
+
+  return parts.join('; ');
+}
+
+/** `166 of 190 kinds were not searched, so objects may be missing`. Only for a record with gaps. */
+export function gapsHeadline(record: KindsSearched): string {
+  const missed = countMissed(record);
+  const groups = record.gaps.flatMap((gap) => gap.groups).length;
+  const parts = [
+    ...(missed > 0 ? [`${thousands(missed)} of ${counted(record.searched + missed, 'kind')}`] : []),
+    ...(groups > 0 ? [counted(groups, 'API group')] : []),
+  ];
+  const verb = missed + groups === 1 ? 'was' : 'were';
+  return `${parts.join(' and ')} ${verb} not fully searched, so objects may be missing`;
+}
+
+/** Secrets lead, since users ask for them most. The other kinds of the core group follow. */
+const rankOf = (kind: string): number => (kind === 'secrets' ? 0 : kind.includes('.') ? 2 : 1);
+
+function namesOf({ kinds, groups }: KindsGap): string[] {
+  const ranked = kinds.toSorted((a, b) => rankOf(a) - rankOf(b));
+  return [...ranked, ...groups.map((group) => `*.${group}`)];
+}
+
+function gapLine({ why, message }: KindsGap, names: string): string {
+  return cellText(`${REASONS[why]}: ${names}${message === undefined ? '' : ` (${message})`}`);
+}
+
+/** A line for each gap, with all its names. */
+export const allGapLines = ({ gaps }: KindsSearched): string[] =>
+  gaps.map((gap) => gapLine(gap, namesOf(gap).join(', ')));
+
+/** A line for each reason, such as `Forbidden: secrets, podtemplates, and 164 more in 23 groups`. */
+export function shortGapLines({ gaps }: KindsSearched): string[] {
+  return GAP_REASONS.flatMap((why) => {
+    const same = gaps.filter((gap) => gap.why === why);
+    const [first] = same;
+    if (first === undefined) return [];
+
+    // An error's message stands only beside the kinds that got it.
+    const [kinds, groups] = [same.flatMap((gap) => gap.kinds), same.flatMap((gap) => gap.groups)];
+    const gap = same.length === 1 ? first : { why, kinds, groups };
+    return gapLine(gap, someNames(namesOf(gap)));
+  });
+}
+
+function someNames(names: readonly string[]): string {
+  if (names.length <= MAX_NAMES) return names.join(', ');
+
+  const [shown, rest] = [names.slice(0, MAX_NAMES - 1), names.slice(MAX_NAMES - 1)];
+  const groups = counted(new Set(rest.map(groupOf)).size, 'group');
+  return `${shown.join(', ')}, and ${thousands(rest.length)} more in ${groups}`;
+}
