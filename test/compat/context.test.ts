@@ -1,5 +1,5 @@
 /** What a list on a context sends, what its receipt says about etcd's pages, and failed reads. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
@@ -125,6 +125,20 @@ it('usage RESOURCE measures JSON, and names the largest objects and their owner'
   const report = jsonOf(await cli.run(['usage', 'cm', '-ojson', `--kubeconfig=${kubeconfig}`]));
   expectShape(report, contract.usageOfServedResource);
   expect(report).toMatchObject({ sizesOf: 'json', total: { objects: 30 } });
+  expect(report).toHaveProperty('history', null);
+  expect(report).toHaveProperty('largestObjects.0.owner', 'Backup nightly');
+});
+
+it('usage events names the object that most Events are about', async () => {
+  const involvedObject = { kind: 'Pod', namespace: 'shop', name: 'web' };
+  const events = Array.from({ length: 30 }, (_, i) => ({
+    ...object('v1 Event', `web.${i}`),
+    reason: 'BackOff',
+    involvedObject,
+  }));
+  const { kubeconfig } = await startFakeCluster(events);
+  const report = jsonOf(await cli.run(['usage', 'events', '-ojson', `--kubeconfig=${kubeconfig}`]));
+  expect(report).toMatchObject({ families: [{ involvedObject: 'Pod shop/web' }] });
 });
 
 it('explain has the sizes of the matches in matchSizes', async () => {
@@ -236,6 +250,19 @@ describe('an account that may list only Namespaces', () => {
     expect(csvRows(csv, contract.csv.usageOfContext)).toContainEqual(
       expect.stringMatching(/^namespaces,1,/),
     );
+  });
+});
+
+it('usage has the namespace if an account may list only in its own', async () => {
+  const { kubeconfig } = await startFakeCluster(pods, {}, only(['/api/v1/namespaces/shop/pods']));
+  const contexts = [{ name: 'prod', context: { cluster: 'c', user: 'u', namespace: 'shop' } }];
+  const config = JSON.parse(readFileSync(kubeconfig, 'utf8')) as object;
+  writeFileSync(kubeconfig, JSON.stringify({ ...config, contexts }));
+
+  const report = jsonOf(await cli.run(['usage', '--yes', '-ojson', `--kubeconfig=${kubeconfig}`]));
+  expect(report).toMatchObject({
+    namespace: 'shop',
+    resources: [{ resource: 'pods', objects: 5 }],
   });
 });
 

@@ -191,7 +191,7 @@ export const csv = {
   usage: 'resource,namespace,objects,bytes,marginBytes,averageBytes,largestBytes,historyBytes',
   usageOfContext: 'resource,objects,bytes',
   audit:
-    'etcdKeys,bytes,requests,servedBy,user,agent,request,advice,caller,load,seconds,throttled,refused,unfinished,sentBytes,maxEtcdKeys',
+    'etcdKeys,bytes,requests,servedBy,user,agent,request,advice,caller,load,seconds,throttled,refused,unfinished,sentBytes,maxEtcdKeys,scanned',
   auditRequests: 'time,durationMs,status,message,user,program,address,verb,uri,auditID',
 };
 

@@ -286,6 +286,32 @@ describe('data stored by a released version', () => {
   });
 
   it.each([
+    ['before', 1000, 'staging'],
+    ['after', 3000, 'stage'],
+  ])('reads the time of a rename, for a source that was kept %s it', (_, namedAt, id) => {
+    const memory = remembered({ 'etcdList.formerNames': [['stage', 'staging', 2000]] });
+    const kept = sourceFormat(formatOf(SourceId)).read(
+      { kind: 'etcd', id: 'stage', namedAt },
+      false,
+    );
+    expect(new FormerNames(memory, () => []).resolve(kept!)).toEqual({ kind: 'etcd', id });
+  });
+
+  it('reads the names that were seen, and finds a rename since then by the address', () => {
+    const address = 'ebf2cd7dcaeb61b71440a6c51e5baca33c9481f36ea2c9940522eb03849707eb';
+    const memory = remembered({ 'etcdList.seenNames': [['stage', address]] });
+    const renamed = { name: 'staging', endpoints: ['10.0.0.2:2379', '10.0.0.1:2379'] };
+    expect([...new FormerNames(memory, () => [renamed]).follow()]).toEqual([['stage', 'staging']]);
+  });
+
+  it('reads that a run failed on a replaced snapshot', () => {
+    const failure = { code: 'badRequest', sentence: '', replacedSnapshot: '/backups/monday.db' };
+    const entry = { ...storage.workspaceState['etcdList.history'][0], failure };
+    const [loaded] = new History(remembered({ 'etcdList.history': [entry] })).entries();
+    expect(pastRun(loaded!).failure).toEqual(failure);
+  });
+
+  it.each([
     ['"prod"', { kind: 'etcd', id: 'prod', namedAt: 0 }],
     ['{"kind":"etcd","id":"prod"}', { kind: 'etcd', id: 'prod', namedAt: 0 }],
     ['{"kind":"context","id":"shop"}', { kind: 'context', id: 'shop' }],
@@ -692,6 +718,13 @@ describe("the state of the panel's tab", () => {
         pinned: [2, 4, 8, 16, 32, 64, 128].map((keys) => ({ keys })),
       });
     }
+  });
+
+  it('restores how many requests of a continued list gave no page', () => {
+    const { run, ...state } = panelStates['1.8.0'];
+    const total = { ...run.entry.total, requests: 3, failedRequests: 1 };
+    const saved = { ...state, run: { entry: { ...run.entry, total } } };
+    expect(open(saved).run?.total).toEqual(total);
   });
 
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {

@@ -262,6 +262,20 @@ it('explain prices kubectl events in a script', async () => {
   expect(explained).toMatchObject([{ line: 2, way: 'etcdPages' }]);
 });
 
+it('explain prints an array for a kubectl get of several types', async () => {
+  const explained = jsonOf(await run(['explain', '-ojson', 'kubectl get nodes,namespaces']));
+  expectShape(explained, [{ answer: 'string', way: 'string' }]);
+  expect(explained).toHaveLength(2);
+});
+
+it('explain exits with 2 for source code', async () => {
+  writeFileSync(
+    join(dir, 'nodes.py'),
+    'import kubernetes\nkubernetes.client.CoreV1Api().list_node()\n',
+  );
+  expect(await run(['explain', 'nodes.py'])).toMatchObject({ code: exitCodes.usage, stdout: '' });
+});
+
 it('explain reads a log line that has only a path', async () => {
   const line = 'I0504 09:00:00.000000 1 sync.go:40] fetched /api/v1/nodes in 3s';
   expectShape(jsonOf(await run(['explain', '-ojson', line])), contract.explanation);

@@ -120,7 +120,7 @@ export const usageWithHistory: Shape = {
   total: { historyBytes: 'number' },
   resources: [{ historyBytes: 'number' }],
   history: { ...each('number', 'bytes deletedBytes'), exact: 'boolean' },
-  largestObjects: [storedObject],
+  largestObjects: [{ ...storedObject, owner: 'string|null' }],
   mostRewritten: [
     {
       ...storedObject,
@@ -167,7 +167,7 @@ export const usageOfContext: Shape = {
 /** `usage RESOURCE` on a context. */
 export const usageOfServedResource: Shape = {
   resources: [{ resource: 'string', ...sizes, namespaces: [{ namespace: 'string', ...sizes }] }],
-  largestObjects: [{ ...each('string', 'namespace name'), bytes: 'number' }],
+  largestObjects: [{ ...each('string', 'namespace name owner'), bytes: 'number' }],
   families: [{ name: 'string', ...each('number', 'objects bytes newestAgeMs') }],
 };
 

@@ -1,0 +1,98 @@
+/**
+ * What 1.8.0 stored opens whole after the update. Its own extension, panel and language server wrote
+ * the samples, outside VS Code: they listed 12 Pods on the demo's etcd, which was renamed after the
+ * first run, and on a fake API server 1.34. The expected figures are those that it showed.
+ */
+import { describe, expect, it, vi } from 'vitest';
+import { Connections, type ConnectionsSetup } from '#client/connections/connections';
+import { Secrets } from '#client/connections/secrets';
+import { History } from '#client/panel/history';
+import { readLastQuery } from '#client/panel/lastQuery';
+import { defaultSettings } from '#protocol/settings';
+import { planText } from '#test/planText';
+import { figureTexts } from '../../../webview/panel/run/pinnedRun';
+import { pastRun } from '../../../webview/panel/run/run';
+import { readSaved, savedState } from '../../../webview/panel/savedState';
+import { initialState } from '../../../webview/panel/state';
+import panelStates from '../../compat/samples/panelStates.json';
+import stored from '../../compat/samples/storage-1.8.0.json';
+import { FakeMemory } from './support';
+
+const { globalState, workspaceState, secretStorage } = stored;
+const etcd = { name: 'guarded', endpoints: ['127.0.0.1:36335'], user: 'reader' };
+const LAST_PLAN = '0 keys · by its replies → 6 Pods · 2 pages · 1.0 kB · 30 ms';
+
+function remembered(values: object): FakeMemory {
+  const memory = new FakeMemory();
+  for (const [key, value] of Object.entries(values)) memory.values.set(key, value);
+  return memory;
+}
+
+/** Starts a window with this workspace state, and with the rest of the stored data. */
+function startWindow(memory: FakeMemory): Connections {
+  const everywhere = remembered(globalState);
+  const passwords = new Map(Object.entries(secretStorage));
+  const get = (key: string) => Promise.resolve(passwords.get(key));
+  const settings = { ...defaultSettings, connections: [etcd] };
+  const { stamp } = globalState['etcdList.foundContexts'];
+  return new Connections({
+    memory,
+    everywhere,
+    secrets: new Secrets({ get, store: vi.fn(), delete: vi.fn() }, everywhere),
+    settings: { read: () => settings, toolsKubeconfig: vi.fn() },
+    expand: (connection: unknown) => connection,
+    isTrusted: () => true,
+    kubeconfig: { stamp: () => Promise.resolve(stamp), watch: () => undefined },
+  } as unknown as ConnectionsSetup);
+}
+
+describe.each([
+  ['the update', false],
+  ['one more reload', true],
+])('what 1.8.0 stored, after %s', (_, isReloaded) => {
+  const memory = remembered(workspaceState);
+  if (isReloaded) startWindow(memory);
+  const connections = startWindow(memory);
+  const source = { kind: 'etcd', id: etcd.name } as const;
+
+  it('has the connections, with the last used one first', async () => {
+    await connections.contexts.find();
+    expect(connections.sources()).toMatchObject([
+      { source: workspaceState['etcdList.lastSource'] },
+      { source },
+    ]);
+  });
+
+  it('has the password', async () => {
+    expect(connections.savedSecrets(source)).toEqual(['password']);
+    expect(await connections.detailsOf(source)).toMatchObject({ password: 'correct horse' });
+  });
+
+  it('has the last query and the history, whose first run follows the rename', () => {
+    expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
+
+    const entries = new History(memory, connections.formerNames).entries();
+    const runs = workspaceState['etcdList.history'];
+    const renamed = { ...runs.at(-1), connection: etcd.name, source: { ...source, namedAt: 0 } };
+    expect(entries).toEqual([...runs.slice(0, -1), renamed]);
+    expect(entries.map((entry) => planText(pastRun(entry)))).toEqual([
+      LAST_PLAN,
+      'keys unknown → 12 Pods · 1.5 kB · 8.3 ms',
+      '12 keys · 4 requests · 2.0 kB → 1 Pod · 67 ms',
+      '5 keys · 1 stream · 798 B → 5 Pods · 93 ms',
+    ]);
+  });
+
+  it("has the panel's last run with its filter and sort, and the pinned run", () => {
+    const open = (state: unknown) =>
+      initialState(readSaved({ getState: () => state, setState: vi.fn(), postMessage: vi.fn() }));
+    const before = panelStates['1.8.0'];
+    const updated = open(before);
+    const state = isReloaded ? open(JSON.parse(JSON.stringify(savedState(updated)))) : updated;
+
+    expect(planText(state.run!)).toBe(LAST_PLAN);
+    expect(state.view).toEqual(before.run.entry.view);
+    expect(figureTexts(state.pinned!)).toEqual(['4 requests', '12 keys', '2.0 kB']);
+    expect(savedState(state)).toEqual(before);
+  });
+});
