@@ -141,3 +141,17 @@ describe('files that explain cannot price', () => {
     expect(await explain(file)).toContain('LIST pods');
   });
 });
+
+describe('the word after a file, if a file has that name', () => {
+  const QUERIES = '# @name LICENSE\nlist nodes\n# @name other\nlist pods\n';
+
+  // The tests run in the root of the repository.
+  it.each([
+    ['a.etcdlist', QUERIES, 'LIST nodes'],
+    ['a.txt', QUERIES, 'LIST nodes'],
+    ['a.txt', 'apiserver_storage_objects{resource="pods"} 12\n', 'one file at a time'],
+  ])('is a name only if %s has queries: %j', async (name, text, answer) => {
+    const file = join(tempFolder({ [name]: text }), name);
+    expect(await explain(file, 'LICENSE')).toContain(answer);
+  });
+});
