@@ -8,6 +8,7 @@ import { table, type Row } from '../../generate/docs/markdown';
 import { far, FAR_HEAD } from './farCases';
 import { heap, HEAP_HEAD } from './heapCases';
 import { audit, charts, editor, lint, start } from './fileCases';
+import { kinds } from './kindsCase';
 import { isOlder, measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
 import { serve } from './serveCases';
@@ -24,6 +25,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   yaml,
   context,
   search,
+  kinds,
   audit,
   snapshots,
   serve,

@@ -100,6 +100,15 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
     for (const { stdout } of results) expect(stdout).toMatch(PASSWORD);
   });
 
+  it.each(['-n press', '-A -l app', '-n press --contains rack-2'])(
+    'names the same objects of every kind with %s',
+    async (flags) => {
+      const [etcd, saved, served] = await onAll(`get /registry/ ${flags} -o name`);
+      expect(etcd.stdout).toContain('pod/');
+      expect([served.code, served.stdout, saved.stdout]).toEqual([0, etcd.stdout, etcd.stdout]);
+    },
+  );
+
   it('runs a query file that passes a token on', async () => {
     const file = join(cluster.certificates.dir, 'sources.etcdlist');
     const queries = [

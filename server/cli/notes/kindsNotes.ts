@@ -21,20 +21,22 @@ export function noteKinds(
   if (isForPerson) note(context, coverageText(kinds));
   if (kinds.gaps.length === 0) return;
 
-  const text = isForPerson ? gapsText(kinds, verbose) : gapsHeadline(kinds);
-  if (isQuery) warn(context, text);
-  context.lateErrors?.push(failure(isQuery ? 'a query has not searched every kind' : text));
+  if (isForPerson && kinds.gaps.some(({ why }) => why === 'wholeSecrets')) {
+    note(context, '--show-secrets prints the Secrets too, with their values');
+  }
+
+  const lines = isForPerson ? gapLines(kinds, verbose) : [gapsHeadline(kinds)];
+  if (isQuery) for (const line of lines) warn(context, line);
+  const text = isQuery ? 'objects may be missing: see the warnings' : lines.join('\n  ');
+  context.lateErrors?.push(failure(text));
 }
 
-/** Has at most three lines, unless it is verbose. */
-function gapsText(kinds: KindsSearched, isVerbose: boolean): string {
-  const all = allGapLines(kinds);
-  if (isVerbose) return [gapsHeadline(kinds), ...all].join('\n  ');
+/** At most three lines, unless they are verbose. */
+function gapLines(kinds: KindsSearched, isVerbose: boolean): string[] {
+  const [headline, all, short] = [gapsHeadline(kinds), allGapLines(kinds), shortGapLines(kinds)];
+  if (isVerbose) return [headline, ...all];
 
-  const short = shortGapLines(kinds);
-  const isWhole = short.join() === all.join();
-  const [first, ...others] = short;
-  const lines = [gapsHeadline(kinds) + (isWhole ? '' : ' (--verbose says more)'), first];
-  if (others.length > 0) lines.push(others.join('. '));
-  return lines.join('\n  ');
+  const hint = short.join() === all.join() ? '' : ' (--verbose says more)';
+  const [first = '', ...others] = short;
+  return [headline + hint, first, others.join('. ')].filter((line) => line !== '');
 }

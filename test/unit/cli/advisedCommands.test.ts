@@ -87,7 +87,7 @@ describe('advice', () => {
     ['top --context kiln', 'metrics --context=kiln'],
     ['top --snapshot a', 'metrics'],
     ['get a --count-only --snapshot a', 'usage --snapshot=a'],
-    ['get all --snapshot a', 'serve --snapshot=a -- kubectl get all'],
+    ['get a,b --snapshot a', 'serve --snapshot=a -- kubectl get …'],
     ['get a -w --revision=3 --endpoints h:1', 'history RESOURCE --endpoints=h:1'],
     ['get a -w --revision=3 --context kiln', 'history RESOURCE'],
     ['get a --revision=x --snapshot a', 'history RESOURCE --snapshot=a'],
@@ -152,7 +152,8 @@ describe('if no etcd answers', () => {
   });
 
   it.each([
-    'get /registry/',
+    'get /registry/pods/',
+    'get /registry/ -w',
     'get pods --keys-only',
     'get pods --show-storage',
     'get pods --revision=4',
@@ -176,7 +177,8 @@ describe('if no etcd answers', () => {
     const text = (resource: string): string =>
       noSourceText({ program: 'etcd-list', typedArgv: ['run', 'a'], argv: ['get', resource] });
     expect(text('pods')).toContain('etcd-list run a --context .');
-    expect(text('/registry/')).not.toContain('--context');
+    expect(text('/registry/')).toContain('etcd-list run a --context .');
+    expect(text('/registry/pods/')).not.toContain('--context');
   });
 
   it('offers a backup only to commands that can read one', () => {

@@ -476,7 +476,7 @@ describe('serve', () => {
     ['serve --snapshot -- kubectl', '--snapshot needs a value'],
     ['get pods --sort-by=.a', 'etcd-list serve -- kubectl get --sort-by'],
     ['get pods -o custom-columns=A:.a', 'etcd-list serve -- kubectl get -o custom-columns'],
-    ['get all', 'etcd-list serve -- kubectl get all", with your etcd or snapshot flags'],
+    ['get a,b', 'etcd-list serve -- kubectl get …", with your etcd or snapshot flags'],
   ])('refuses %s with a hint', (line, hint) => {
     expect(refusal(line)).toContain(hint);
   });

@@ -159,7 +159,6 @@ describe('advice on a context', () => {
     ['get pods --sort-by=.a', 'get --sort-by …'],
     ['get -fpod.yaml', 'get -f …'],
     ['get pods -o jsonpath={.a}', 'get -o jsonpath=…'],
-    ['get all', 'get all'],
     ['get pods,nodes', 'get …'],
     ['get pods a b', 'get …'],
     ['describe pods', 'describe …'],

@@ -340,7 +340,7 @@ describe('a pasted script with --keep-going', () => {
     const { printed } = await run(script, ['-o', 'json', '--keep-going']);
     const entries = JSON.parse(printed) as { error?: string }[];
     expect(entries).toMatchObject([{ line: 2 }, { line: 3, list: {} }, { line: 4, list: {} }]);
-    expect(entries[0]?.error).toMatch(/^"all" stands for/);
+    expect(entries[0]?.error).toMatch(/"all" leaves out most kinds/);
   });
 
   it.each([

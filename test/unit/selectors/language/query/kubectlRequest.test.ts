@@ -116,7 +116,7 @@ describe('kubectl get', () => {
     [
       'kubectl get all -A',
       'all',
-      '"all" stands for several types, each with a LIST of its own: write a line for each.',
+      'kubectl\'s "all" leaves out most kinds, such as ConfigMaps, Secrets and volumes. Write a line for each type, or "list /registry/" for every kind.',
     ],
     [
       'kubectl get pods a b -n web',

@@ -125,7 +125,7 @@ describe('a line that is no query', () => {
 
   it('says why a query cannot run', () => {
     const [all, nodes] = open(`kubectl get all\n${NODES}`).queries();
-    expect(all?.problem).toMatch(/^"all" stands for several types/);
+    expect(all?.problem).toMatch(/"all" leaves out most kinds/);
     expect(nodes).not.toHaveProperty('problem');
   });
 });

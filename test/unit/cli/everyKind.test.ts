@@ -1,0 +1,353 @@
+/** `get /registry/` on a context: one list for each kind. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
+import { applied, object, type KubeJson } from '#test/objects/kubeObjects';
+import { runCommand } from '#test/processes/inProcess';
+import { tempFolder } from '#test/tempFolder';
+
+const labels = { preview: 'pr-9' };
+const PASSWORD = /plum-kettle|cGx1bS1rZXR0bGU/;
+const OBJECTS: KubeJson[] = [
+  object('v1 ConfigMap', 'other', { host: 'old-db' }),
+  object('v1 ConfigMap', 'pr-9-env', {}, { labels }),
+  object('v1 ConfigMap', 'pr-9-far', {}, { labels, namespace: 'dock' }),
+  object('v1 Service', 'pr-9', {}, { labels }),
+  object('v1 Event', 'pr-9.1', {}, { labels }),
+  object('events.k8s.io/v1 Event', 'pr-9.1', {}, { labels }),
+  object('red.example.com/v1 Ledger', 'pr-9', { host: 'old-db' }, { labels }),
+  object('blue.example.com/v1 Ledger', 'pr-9', {}, { labels }),
+  object('v1 Node', 'pr-9-node', {}, { labels, namespace: undefined }),
+  applied({
+    ...object('v1 Secret', 'pr-9-login', undefined, { labels }),
+    data: { password: btoa('plum-kettle') },
+    stringData: { password: 'plum-kettle' },
+  }),
+];
+const LEFT = [
+  'ledger.blue.example.com/pr-9',
+  'configmap/pr-9-env',
+  'event/pr-9.1',
+  'ledger.red.example.com/pr-9',
+  'secret/pr-9-login',
+  'service/pr-9',
+];
+const PREVIEW = '-n shop -l preview=pr-9';
+const FORBIDDEN = refusal(403, 'Forbidden');
+
+async function cluster(override?: Override, objects = OBJECTS, moreKinds: string[] = []) {
+  const server = await startKindsCluster(objects, override, moreKinds);
+  const run = async (...words: string[]) => {
+    const result = await runCommand([...words, `--kubeconfig=${server.kubeconfig}`]);
+    return { ...result, lines: result.stdout.split('\n').filter(Boolean) };
+  };
+  return { ...server, run, get: (flags: string) => run('get', '/registry/', ...flags.split(' ')) };
+}
+
+const answering =
+  (path: RegExp, reply = FORBIDDEN): Override =>
+  ({ pathname }) =>
+    path.test(pathname) ? reply : undefined;
+
+describe('the rows', () => {
+  it('come in the order of their keys, each once, from one list of metadata for each kind', async () => {
+    const { get, lists } = await cluster();
+    const { lines, stderr, code } = await get(`${PREVIEW} -o name`);
+    expect([code, lines]).toEqual([0, LEFT]);
+    expect(lists.map(({ name }) => name).sort()).toEqual([
+      ...['configmaps', 'deployments.apps', 'events', 'ledgers.blue.example.com'],
+      ...['ledgers.red.example.com', 'pods', 'podtemplates', 'secrets', 'services'],
+    ]);
+    expect(lists.filter(({ isWhole }) => isWhole)).toEqual([]);
+    expect(lists[0]?.query.get('labelSelector')).toBe('preview=pr-9');
+    expect(stderr).toMatch(/^17 requests to the API server · \S+ kB of metadata · /m);
+    expect(stderr).toContain(
+      'note: searched all 9 kinds of this namespace; all namespaces would add 3 more, such as ClusterRoles\n',
+    );
+  });
+
+  it.each(['table', 'kubectl'])('name their kinds with the group in -o %s', async (format) => {
+    const { get, lists } = await cluster();
+    const { lines } = await get(`${PREVIEW} -o ${format}`);
+    expect(lines.slice(0, 3).map((line) => line.split(/ +/))).toEqual([
+      ['KIND', 'NAME', 'AGE', 'REVISION'],
+      ['Ledger.blue.example.com', 'pr-9', '<unknown>', '0'],
+      ['ConfigMap', 'pr-9-env', '<unknown>', '0'],
+    ]);
+    expect(lists.filter(({ isWhole }) => isWhole)).toEqual([]);
+  });
+
+  it('include the kinds without a namespace in all namespaces', async () => {
+    const { lines, stderr } = await (await cluster()).get('-A -l preview=pr-9');
+    expect(lines[0]).toMatch(/^NAMESPACE +KIND +NAME/);
+    expect(lines[3]).toMatch(/^dock +ConfigMap +pr-9-far/);
+    expect(lines[5]).toMatch(/^ +Node +pr-9-node/);
+    expect(stderr).toMatch(/^note: searched all 12 kinds$/m);
+  });
+
+  it.each([
+    ['metadata.name=pr-9-far', 'metadata.name=pr-9-far'],
+    ['metadata.namespace=dock', null],
+  ])('match the field selector %s', async (selector, sent) => {
+    const { get, lists } = await cluster();
+    const { lines } = await get(`--field-selector ${selector} -o name`);
+    expect(lines).toEqual(['configmap/pr-9-far']);
+    expect(lists[0]?.query.get('fieldSelector')).toBe(sent);
+  });
+
+  it('are searched for text as whole objects', async () => {
+    const { lines, stderr } = await (await cluster()).get('-n shop --contains old-db -o name');
+    expect(lines).toEqual(['configmap/other', 'ledger.red.example.com/pr-9']);
+    expect(stderr).toContain('it sent 6 whole objects, and we kept 2.');
+    expect(stderr).not.toContain('of metadata');
+  });
+
+  it.each([
+    ['', [20, 40, 80]],
+    [' --chunk-size=30', [20, 30, 30]],
+    [' --chunk-size=0', [20, 40, 80]],
+  ])('come in our own pages with "%s"', async (flag, limits) => {
+    const many = Array.from({ length: 70 }, (_, i) => object('v1 ConfigMap', `c${10 + i}`));
+    const { get, lists } = await cluster(undefined, many);
+    expect((await get(`-n shop -o name${flag}`)).lines).toHaveLength(70);
+    const pages = lists.filter(({ name }) => name === 'configmaps');
+    expect(pages.map(({ query }) => Number(query.get('limit')))).toEqual(limits);
+  });
+
+  it('come from a query file too, where each query names its gaps', async () => {
+    const file = join(tempFolder(), 'left.etcdlist');
+    writeFileSync(file, `list /registry/ ${PREVIEW}\nlist /registry/ -n dock\n`);
+    const { run } = await cluster(answering(/shop\/secrets$/));
+    const { lines, stderr, code } = await run('run', file, '-o', 'name');
+    const visible = LEFT.filter((name) => !name.startsWith('secret'));
+    expect([code, lines]).toEqual([1, [...visible, 'configmap/pr-9-far']]);
+    expect(stderr).toMatch(
+      /^warning: 1 of 9 kinds was not .*\nwarning: Forbidden: secrets\n[^]*-n dock/m,
+    );
+    expect(stderr).toMatch(/\nerror: objects may be missing: see the warnings\n$/);
+  });
+});
+
+describe('an empty answer', () => {
+  it.each([
+    ['-n shop -l a=b', 'nothing found in 9 kinds'],
+    ['-A -l a=b', 'nothing found in 12 kinds'],
+    ['-n shpo', 'nothing found: the namespace shpo does not exist'],
+  ])('of %s says: %s', async (flags, text) => {
+    const { stderr, code } = await (await cluster()).get(flags);
+    expect([code, stderr.split('\n')[0]]).toEqual([0, text]);
+  });
+
+  it.each([403, 500])('claims no missing namespace after a %i', async (status) => {
+    const { get } = await cluster(answering(/namespaces\/shpo$/, refusal(status, 'Forbidden')));
+    expect((await get('-n shpo')).stderr).toMatch(/^nothing found in 9 kinds\n/);
+  });
+
+  it('is the only one that asks for the namespace', async () => {
+    const { get, requests } = await cluster();
+    await get(PREVIEW);
+    await get('-A -l a=b');
+    expect(requests.filter(({ url }) => /namespaces\/\w*$/.test(url!))).toEqual([]);
+  });
+});
+
+describe('a gap', () => {
+  const ALL_BUT_TWO = /shop\/(?!pods$|configmaps$)/;
+
+  it('is never taken for "nothing", and Secrets and the core group lead its names', async () => {
+    const { stderr, code } = await (await cluster(answering(ALL_BUT_TWO))).get('-n shop -l a=b');
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/^nothing found in 2 of 9 kinds\n/);
+    expect(stderr.split('\n').slice(-3)).toEqual([
+      'error: 7 of 9 kinds were not fully searched, so objects may be missing (--verbose says more)',
+      '  Forbidden: secrets, events, podtemplates, and 4 more in 4 groups',
+      '',
+    ]);
+  });
+
+  it('has all its names with --verbose and in the JSON receipt', async () => {
+    const { get, requests } = await cluster(answering(ALL_BUT_TWO));
+    expect((await get(`${PREVIEW} --verbose`)).stderr).toContain(
+      'Forbidden: secrets, events, podtemplates, services, ledgers.blue.example.com, deployments.apps, ledgers.red.example.com\n',
+    );
+    const { stderr, code } = await get(`${PREVIEW} --receipt=json`);
+    const [receipt = '', ...rest] = stderr.trimEnd().split('\n');
+    expect(JSON.parse(receipt)).toMatchObject({
+      rows: 1,
+      kinds: { searched: 2, gaps: [{ why: 'forbidden', kinds: { length: 7 }, groups: [] }] },
+    });
+    expect([code, rest]).toEqual([
+      1,
+      ['error: 7 of 9 kinds were not fully searched, so objects may be missing'],
+    ]);
+    expect(requests.map(({ url }) => url)).not.toContain('/metrics');
+  });
+
+  it.each([
+    [500, 'InternalError'],
+    [410, 'Expired'],
+    [403, ''],
+  ])('names the error of a kind that gets %i, and the other rows come', async (status, reason) => {
+    const failure = answering(/red.*ledgers$/, refusal(status, reason, 'the webhook is down'));
+    const { lines, stderr, code } = await (await cluster(failure)).get(`${PREVIEW} -o name`);
+    expect([code, lines]).toEqual([1, LEFT.filter((name) => !name.includes('red'))]);
+    expect(stderr).toMatch(
+      /missing\n {2}Failed: ledgers\.red\.example\.com \(.*the webhook is down.*\)\n$/,
+    );
+  });
+
+  it('takes three lines at most, and gives no kind the error of another', async () => {
+    const { get } = await cluster(({ pathname }) => {
+      if (pathname.endsWith('/ledgers')) return refusal(500, '', pathname);
+      return pathname.endsWith('/events') ? FORBIDDEN : undefined;
+    });
+    expect((await get(`${PREVIEW} -o yaml`)).stderr.split('\n').slice(-4, -1)).toEqual([
+      'error: 4 of 9 kinds were not fully searched, so objects may be missing (--verbose says more)',
+      '  Forbidden: events',
+      '  Failed: ledgers.blue.example.com, ledgers.red.example.com. Left out, since only their metadata was fetched: secrets',
+    ]);
+  });
+
+  it('is a group whose discovery fails, unless it has metrics', async () => {
+    const down = answering(
+      /(?:red\.example\.com|metrics\.k8s\.io)\/v\w+$/,
+      refusal(503, '', 'down'),
+    );
+    const { stderr, code } = await (await cluster(down)).get('-n shop -l a=b');
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/^nothing found in 8 kinds\n[^]*searched 8 kinds of/);
+    expect(stderr).toMatch(/error: 1 API group was not .*\n {2}Failed: \*\.red\.example\.com \(/);
+  });
+
+  it('is not a kind that cannot be watched, but a note names that', async () => {
+    const { get } = await cluster(undefined, OBJECTS, ['hub.example.com/v1 Offer unwatched']);
+    const { stderr, code } = await get(PREVIEW);
+    expect(code).toBe(0);
+    expect(stderr).toContain('; left out, since they cannot be watched: offers.hub.example.com\n');
+  });
+
+  it.each([
+    [2, 'error: 6 of 9 kinds were not fully searched'],
+    [5, 'Beyond the limit: services\n'],
+  ])('is what lies beyond a limit of %i', async (limit, text) => {
+    const { lines, stderr, code } = await (
+      await cluster()
+    ).get(`${PREVIEW} -o name --limit=${limit}`);
+    expect([code, lines]).toEqual([1, LEFT.slice(0, limit)]);
+    expect(stderr).toContain(text);
+  });
+
+  it('is not a limit that all rows fit', async () => {
+    const { lines, code } = await (await cluster()).get(`${PREVIEW} -o name --limit=6`);
+    expect([code, lines]).toEqual([0, LEFT]);
+  });
+});
+
+describe('the whole list fails', () => {
+  it.each([
+    ['-n shop', 4, false],
+    ['-A', 5, true],
+  ])('with %s after %i refusals of everyday kinds', async (flags, refusals, offersNamespace) => {
+    const { get, lists } = await cluster(answering(/v1\/\w/));
+    const { stderr, code } = await get(flags);
+    expect([code, lists.length]).toEqual([1, refusals]);
+    expect(stderr).toContain('Forbidden');
+    expect(stderr.includes('namespace')).toBe(offersNamespace);
+  });
+
+  it.each([
+    ['the login ends', /events$/, refusal(401, 'Unauthorized', 'log in')],
+    ['the core group is unknown', /^\/api\/v1$/, refusal(503, '', 'log in')],
+  ])('if %s', async (_, path, reply) => {
+    const { stderr, code } = await (await cluster(answering(path, reply))).get(PREVIEW);
+    expect(code).toBe(1);
+    expect(stderr).not.toContain('searched');
+  });
+
+  it.each([
+    ['/registry/ -w', 'to watch, name a resource'],
+    ['/registry/ --continue=e30', 'leave out the token, version or shard'],
+    ['/registry/ --resource-version=5', 'leave out the token, version or shard'],
+    ["/registry/ --shard-selector=shardRange(object.metadata.uid,'0x0','0x8')", 'or shard'],
+    ['/registry/pods/', 'name a resource, such as pods, or /registry/ for every kind'],
+  ])('for get %s, before any request', async (words, text) => {
+    const { run, requests } = await cluster();
+    const { stderr, code } = await run('get', ...words.split(' '));
+    expect([code, requests]).toEqual([2, []]);
+    expect(stderr).toContain(text);
+  });
+
+  it.each(['explain', 'usage'])('for %s', async (command) => {
+    const { run, lists } = await cluster();
+    const { stderr, code } = await run(command, '/registry/');
+    expect(stderr).toMatch(/^error: .*(?:no etcd prefixes|explain one resource)/m);
+    expect([code > 0, lists]).toEqual([true, []]);
+  });
+});
+
+it('still explains the other queries of a file with every kind', async () => {
+  const file = join(tempFolder(), 'two.etcdlist');
+  writeFileSync(file, 'list /registry/\nlist pods\n');
+  const { stdout, code } = await (await cluster()).run('explain', file);
+  expect([code, stdout]).toEqual([0, expect.stringContaining('LIST pods')]);
+});
+
+describe('Secrets', () => {
+  it.each([
+    '-o wide',
+    '--show-labels --show-secrets',
+    '-o yaml',
+    '-o json',
+    '--contains plum-kettle',
+    '--contains pr-9-login',
+  ])('are listed once, as metadata, and show no value with %s', async (flags) => {
+    const { get, lists } = await cluster();
+    const { stdout, stderr } = await get(`${PREVIEW} ${flags}`);
+    expect(stdout + stderr).not.toMatch(PASSWORD);
+    expect(stdout.includes('pr-9-login')).toBe(/wide|labels|login/.test(flags));
+    expect(lists.filter(({ name }) => name === 'secrets')).toMatchObject([{ isWhole: false }]);
+  });
+
+  it('are a gap among whole objects only if one matches, and the gap names the way to them', async () => {
+    const { get } = await cluster();
+    const matching = await get(`${PREVIEW} -o yaml`);
+    expect(matching.stdout).toContain('name: pr-9-env');
+    expect(matching.stderr).toMatch(/fetched: secrets\n$/);
+    expect(matching.stderr).toContain(
+      'note: --show-secrets prints the Secrets too, with their values',
+    );
+    expect(matching.code).toBe(1);
+    const other = await get('-n dock -o yaml');
+    expect([other.code, other.stderr.includes('--show-secrets')]).toEqual([0, false]);
+  });
+
+  it('are printed whole with --show-secrets', async () => {
+    const { stdout, code } = await (await cluster()).get(`${PREVIEW} -o yaml --show-secrets`);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(PASSWORD)]);
+  });
+});
+
+it('counts a repeat after 429, and drops the warnings of single kinds', async () => {
+  let refusals = 1;
+  const { get, requests } = await cluster(({ pathname }) => {
+    if (!pathname.endsWith('/podtemplates')) return undefined;
+    if (refusals-- > 0) return { ...refusal(429, ''), headers: { 'retry-after': '0' } };
+    const headers = { warning: '299 - "it is deprecated"' };
+    return { status: 200, body: { kind: 'PodTemplateList', items: [] }, headers };
+  });
+  const { stderr, code } = await get(PREVIEW);
+  expect([code, requests.length]).toEqual([0, 18]);
+  expect(stderr).toContain('18 requests to the API server');
+  expect(stderr).not.toContain('deprecated');
+});
+
+it.each([
+  ['list all', 'For every kind, list the prefix /registry/.'],
+  ['kubectl get all', '"list /registry/" for every kind'],
+])('points from "%s" in a query file to every kind', async (line, advice) => {
+  const file = join(tempFolder(), 'all.etcdlist');
+  writeFileSync(file, line);
+  const { stderr, code } = await (await cluster()).run('run', file);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(advice)]);
+});

@@ -1,0 +1,226 @@
+/** The requests of a list of every kind: how many run at once, what they hold, and how they end. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { utf8 } from '#common/cluster/bytes';
+import { systemClock } from '#common/time/clock';
+import type { ListEngine } from '#engine/lists/prepare';
+import { plainRequest, type ListRequest } from '#engine/lists/request';
+import { runList } from '#engine/lists/run';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import { ClusterError, NeedsAcceptError } from '#engine/sources/apiServer/client/errors';
+import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
+import type { ServedPage } from '#protocol/costs/served';
+import { waitFor } from '#test/waitFor';
+
+const MB = 'x'.repeat(1_000_000);
+const WIDGETS = Array.from({ length: 30 }, (_, i) => `w${10 + i}`);
+const resource = (name: string) => ({ name, kind: name.toUpperCase(), namespaced: true });
+const DISCOVERY: Record<string, object> = {
+  '/apis': {
+    groups: [{ name: 'a.example.com', versions: [{ groupVersion: 'a.example.com/v1' }] }],
+  },
+  '/api/v1': { resources: ['endpoints', 'podtemplates', 'secrets'].map(resource) },
+  '/apis/a.example.com/v1': { resources: WIDGETS.map(resource) },
+};
+
+/** May wait or throw. Gives the megabytes of the kind's one object. */
+type Answer = (kind: string, options: GetOptions) => Promise<number | void> | number | void;
+
+const untilAborted = ({ signal }: GetOptions): Promise<void> =>
+  new Promise((_, reject) => {
+    signal?.throwIfAborted();
+    signal?.addEventListener('abort', () => reject(signal.reason as Error));
+  });
+
+function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
+  const asked: string[] = [];
+  const open = new Set<string>();
+  let mostOpen = 0;
+  async function* get(url: string, options: GetOptions = {}): AsyncGenerator<string> {
+    const path = url.split('?')[0]!;
+    if (!path.includes('/namespaces/')) {
+      if (!(path in discovery)) throw new ClusterError('discovery is down');
+      yield JSON.stringify(discovery[path]);
+      return;
+    }
+
+    const kind = path.split('/').at(-1)!;
+    asked.push(kind);
+    mostOpen = Math.max(mostOpen, open.add(kind).size);
+    try {
+      await nextTurn();
+      const megabytes = (await answer(kind, options)) ?? 0;
+      yield `{"kind":"AList","items":[{"metadata":{"name":"${kind}","namespace":"shop"},"note":"`;
+      for (let i = 0; i < megabytes; i++) yield MB;
+      yield '"}]}';
+    } finally {
+      open.delete(kind);
+    }
+  }
+
+  const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const reports: (ServedPage & { done: boolean })[] = [];
+  const prepare = (more: Partial<ListRequest> = {}) =>
+    source.prepare(
+      { ...plainRequest('/registry/', 'shop', 0n), ...more },
+      { signal, notice: () => undefined },
+    );
+
+  async function list(more: Partial<ListRequest> = {}, onRows = () => Promise.resolve()) {
+    const prepared = await prepare(more);
+    const opened = await source.open(prepared, {
+      signal,
+      engine: {} as ListEngine,
+      metadataOnly: true,
+      onServedPage: (page, done) => reports.push({ ...page, done }),
+    });
+    const names: string[] = [];
+    const ignore = () => undefined;
+    const { last, error } = await runList(
+      prepared,
+      {
+        rows: (items) => {
+          names.push(...items.map(({ object }) => object.object!.metadata.name));
+          return onRows();
+        },
+        request: ignore,
+        notice: ignore,
+        page: () => Promise.resolve(),
+      },
+      { ...opened, signal },
+    );
+    return { names, error, gaps: last?.kinds?.gaps };
+  }
+
+  return { source, prepare, list, stop, asked, open, reports, mostOpen: () => mostOpen };
+}
+
+const ALL = [...WIDGETS, 'podtemplates', 'secrets', 'endpoints'];
+
+it('runs eight requests at a time, and reports how many kinds are done', async () => {
+  const { list, mostOpen, reports, asked } = server();
+  expect(await list()).toEqual({ names: ALL, gaps: [] });
+  expect([mostOpen(), asked.length]).toEqual([8, 33]);
+  expect(reports.map(({ kinds }) => kinds?.done)).toEqual([...ALL.keys(), 33]);
+  expect(reports.filter(({ done }) => done)).toMatchObject([{ n: 36, rows: 33 }]);
+  expect(reports.at(-1)?.form, 'the server sent whole objects').toBeUndefined();
+});
+
+it('goes on asking while one kind is slow', async () => {
+  const { list, asked } = server(async (kind) => {
+    if (kind === 'w10') await waitFor(() => asked.length === ALL.length, { intervalMs: 1 });
+  });
+  expect((await list()).names).toEqual(ALL);
+});
+
+it('holds a bounded amount for later kinds, and reads a dropped reply again in its turn', async () => {
+  let askedBeforeFirstEnded = 0;
+  const { list, asked, open } = server(async (kind) => {
+    if (kind !== 'w10') return kind < 'w18' && kind > 'w' ? 5 : 0;
+
+    await waitFor(() => asked.length > 1 && open.size === 1, { intervalMs: 1 });
+    askedBeforeFirstEnded = asked.length;
+    return 20;
+  });
+  expect((await list()).names).toEqual(ALL);
+  expect(askedBeforeFirstEnded).toBeLessThan(12);
+  const repeated = asked.filter((kind, i) => asked.indexOf(kind) < i);
+  expect(repeated).toEqual(['w14', 'w15', 'w16', 'w17']);
+});
+
+it('ends all requests at a stop, and begins no other', async () => {
+  const { list, stop, open, asked } = server((_, options) => untilAborted(options));
+  const listed = list();
+  await waitFor(() => open.size === 8, { intervalMs: 1 });
+  stop.abort(new ClusterError('stopped'));
+  expect((await listed).error?.message).toBe('stopped');
+  await waitFor(() => open.size === 0, { intervalMs: 1 });
+  const count = asked.length;
+  await nextTurn();
+  expect([asked.length, count < ALL.length]).toEqual([count, true]);
+});
+
+it.each([
+  ['the limit is reached', { limit: 1n }, undefined],
+  ['the reader of the rows fails', {}, () => Promise.reject(new Error('closed'))],
+])('ends all requests when %s', async (_, request, onRows) => {
+  const { list, open, asked } = server((kind, options) =>
+    ['w10', 'w11'].includes(kind) ? undefined : untilAborted(options),
+  );
+  expect((await list(request, onRows)).names).toEqual(['w10']);
+  await waitFor(() => open.size === 0, { intervalMs: 1 });
+  expect(asked.length).toBeLessThan(12);
+});
+
+const silence = (): never => {
+  throw new ClusterError('no answer', { kind: 'timeout' });
+};
+
+it("gives a kind 10 s, and skips the rest of a silent group that is not Kubernetes' own", async () => {
+  const waits = new Set<number | undefined>();
+  const { list, asked } = server((kind, { silenceMs }) => {
+    waits.add(silenceMs);
+    if (kind !== 'endpoints') silence();
+  });
+  const { names, gaps } = await list();
+  const kinds = [...WIDGETS.map((name) => `${name}.a.example.com`), 'podtemplates', 'secrets'];
+  expect(gaps).toEqual([{ why: 'noAnswer', kinds, groups: [] }]);
+  expect([names, [...waits]]).toEqual([['endpoints'], [10_000]]);
+  expect(asked.length).toBeLessThan(16);
+});
+
+it('asks for each kind of the core group, although one was silent', async () => {
+  const core = { '/apis': { groups: [] }, '/api/v1': DISCOVERY['/apis/a.example.com/v1']! };
+  const { list } = server((kind) => (kind === 'w10' ? silence() : 0), core);
+  expect((await list()).names).toEqual(WIDGETS.slice(1));
+});
+
+it('asks for each kind of a group, although one has failed', async () => {
+  const { list } = server((kind) => {
+    if (kind === 'w10') throw new ClusterError('broken');
+  });
+  expect((await list()).names).toEqual(ALL.slice(1));
+});
+
+it('leaves Secrets out if only kubectl can ask, which would fetch their values', async () => {
+  const { list } = server((_, { needsAccept }) => {
+    if (needsAccept) throw new NeedsAcceptError('kubectl');
+  });
+  expect((await list()).gaps).toEqual([{ why: 'throughKubectl', kinds: ['secrets'], groups: [] }]);
+});
+
+it.each([
+  new ClusterError('the login took too long', { kind: 'timeout', duringLogin: true }),
+  new ClusterError('the kubeconfig has changed', { kind: 'config' }),
+  new TypeError('a fault of ours'),
+])('fails as a whole if %s', async (error) => {
+  expect((await server(() => Promise.reject(error)).list()).error).toBe(error);
+});
+
+it('opens a row by its key, and says why it cannot', async () => {
+  const read = ({ source, stop }: ReturnType<typeof server>, path: string) =>
+    source.readObject(
+      { resource: '/registry/', key: utf8(`/registry/${path}/shop/x`), revision: 1n },
+      stop.signal,
+    );
+  const working = server();
+  await read(working, 'services/endpoints');
+  await read(working, 'a.example.com/w11');
+  expect(working.asked).toEqual(['endpoints', 'w11']);
+  await expect(read(working, 'a.example.com/w1')).rejects.toThrow('no longer serves this kind');
+
+  const { '/apis/a.example.com/v1': _, ...rest } = DISCOVERY;
+  await expect(read(server(undefined, rest), 'a.example.com/w11')).rejects.toThrow('is down');
+});
+
+it('refuses what the kinds cannot share, in every front end', async () => {
+  const { source, prepare, stop } = server();
+  await expect(prepare({ resourceVersion: '5' })).rejects.toThrow('a revision of its own');
+  const watch = source.watch(await prepare(), { signal: stop.signal, afterRevision: 0n } as never);
+  await expect(watch.next()).rejects.toThrow('to watch, name a resource');
+  const scope = { resource: '/registry/', namespace: '' };
+  const usage = source.measureUsage({ scope, signal: stop.signal } as never);
+  await expect(usage).rejects.toThrow('no etcd prefixes');
+});
