@@ -253,7 +253,7 @@ describe('the whole list fails', () => {
     const { stderr, code } = await get(flags);
     expect([code, lists.length]).toEqual([1, refusals]);
     expect(stderr).toContain('Forbidden');
-    expect(stderr.includes('namespace')).toBe(offersNamespace);
+    expect(stderr.includes('name one')).toBe(offersNamespace);
   });
 
   it.each([
