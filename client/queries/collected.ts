@@ -13,6 +13,8 @@ import type {
 } from '#protocol/model';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import { isOwnRead } from '#protocol/costs/listCost';
+import type { ServedPage } from '#protocol/costs/served';
+import { kindsDoneText } from '#protocol/wording/kindsText';
 import type { Result } from './resultText';
 
 /** A list may send a notice for every page. */
@@ -39,6 +41,7 @@ export class Collected implements Result {
   ending = '';
   isRunning = true;
   arriving: Arriving | undefined;
+  allKinds: ServedPage | undefined;
 
   /** Keeps at most `room` rows, and counts all. */
   constructor(
@@ -63,7 +66,8 @@ export class Collected implements Result {
         this.arriving = body.arriving;
         return;
       case 'page':
-        this.addBytes(body.page);
+        if (body.page.kinds) this.allKinds = body.page;
+        else this.addBytes(body.page);
         this.arriving = body.arriving;
         return;
       case 'totals':
@@ -109,7 +113,8 @@ export class Collected implements Result {
   }
 
   get progress(): string {
-    const requests = counted(this.bytesOf.size, 'request');
-    return joined([counted(this.rowCount, 'row'), requests, arrivingText(this.arriving)]);
+    const kinds = this.allKinds?.kinds;
+    const done = kinds ? kindsDoneText(kinds) : counted(this.bytesOf.size, 'request');
+    return joined([counted(this.rowCount, 'row'), done, arrivingText(this.arriving)]);
   }
 }

@@ -5,10 +5,11 @@ import { joined } from '#common/text/sentences';
 import { duration, timeText } from '#common/text/time';
 import type { ListTotal } from '#protocol/model';
 import { listCost } from '#protocol/costs/listCost';
-import { isServed } from '#protocol/costs/served';
+import { isServed, lacksKinds } from '#protocol/costs/served';
 import { casesOf, isKnown, likelyOf, type CostPlan } from '#protocol/costs/costPlan';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { rankedFigure } from '#protocol/costs/rankedFigure';
+import { SOME_KINDS_MISSED } from '#protocol/wording/kindsText';
 import { keysLabel } from '#protocol/wording/planLabels';
 import type { LastRun } from './lastRuns';
 
@@ -32,7 +33,8 @@ function costTexts(total: ListTotal, plan: CostPlan | undefined): string[] {
   const time = duration(listCost(total).durationMs);
   if (isServed(total)) {
     const sent = `${counted(total.requests, 'request')} to the API server`;
-    return [server ? `API server: ${server}` : sent, rows, bytesText(total.bytes), time];
+    const gaps = lacksKinds(total) ? SOME_KINDS_MISSED : '';
+    return [server ? `API server: ${server}` : sent, rows, gaps, bytesText(total.bytes), time];
   }
 
   const own = ownRunText(total);

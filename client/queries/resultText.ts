@@ -3,13 +3,26 @@ import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { cellText, truncate } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { rowCountText } from '#common/text/rows';
-import { joined } from '#common/text/sentences';
+import { asSentence, joined, upperFirst } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
 import { receiptLines, servedLines, type ListFacts } from '#protocol/wording/costText';
 import type { ListColumns, ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
 import { countingReadsText, type EtcdCost } from '#protocol/costs/etcdCost';
-import { allColumns, columnText, wantedColumns, withFoundInColumn } from '#protocol/rows/columns';
-import { hasSkipped, isServed } from '#protocol/costs/served';
+import {
+  allColumns,
+  columnText,
+  wantedColumns,
+  withFoundInColumn,
+  withoutSizeColumn,
+} from '#protocol/rows/columns';
+import { hasSkipped, isServed, kindsIn, type ServedPage } from '#protocol/costs/served';
+import {
+  allGapLines,
+  coverageText,
+  gapsHeadline,
+  kindsDoneText,
+  nothingFoundText,
+} from '#protocol/wording/kindsText';
 import { planTexts, yourServerText } from '#protocol/wording/planLines';
 import { keptText, uncountedText } from '#protocol/wording/servedText';
 
@@ -40,6 +53,8 @@ export interface Result extends ListFacts {
   readonly ending: string;
   readonly isRunning: boolean;
   readonly arriving?: Arriving | undefined;
+  /** Only for a list of every kind on a context: all its requests so far. */
+  readonly allKinds?: ServedPage | undefined;
   readonly damage?: string | undefined;
   /** The list started at a continue token. */
   readonly afterToken: boolean;
@@ -59,6 +74,7 @@ function resultText(result: Result, now: number): string {
     ...(result.rows.length > 0 ? [''] : []),
     rowsLine(result),
     ...(result.damage === undefined ? [] : [`Warning: ${cellText(result.damage)}`]),
+    ...kindsLines(result),
     ...result.notices.map((notice) => `Note: ${cellText(notice)}`),
     ...unreadableLines(result),
     ...(result.ending === '' ? [] : [cellText(result.ending)]),
@@ -75,14 +91,31 @@ function rowsLine(result: Result): string {
   return joined([countText(result), more]);
 }
 
-function countText({ rowCount, total, isRunning, arriving, afterToken, damage }: Result): string {
+function countText(result: Result): string {
+  const { rowCount, total, isRunning, arriving, afterToken, damage, allKinds } = result;
   const rows = counted(rowCount, 'row');
-  if (isRunning) return joined([rows, 'running', arrivingText(arriving)]);
+  const progress = allKinds?.kinds ? kindsDoneText(allKinds.kinds) : arrivingText(arriving);
+  if (isRunning) return joined([rows, 'running', progress]);
   if (total === undefined && rowCount === 0) return 'No result';
   if (total === undefined || total.error !== undefined) return rows;
 
+  const kinds = kindsIn(total);
+  if (kinds && rowCount === 0) return upperFirst(nothingFoundText(kinds));
+
   const remaining = total.continue === '' ? 0 : total.remainingItemCount;
   return rowCountText(rowCount, remaining, afterToken, damage !== undefined || hasSkipped(total));
+}
+
+/** What a list of every kind has searched, and all that it has not. */
+function kindsLines({ total }: Result): string[] {
+  const kinds = kindsIn(total);
+  if (kinds === undefined) return [];
+
+  const coverage = `Note: ${asSentence(coverageText(kinds))}`;
+  if (kinds.gaps.length === 0) return [coverage];
+
+  const gaps = allGapLines(kinds).map((line) => `  ${line}`);
+  return [`Warning: ${gapsHeadline(kinds)}.`, ...gaps, coverage];
 }
 
 function unreadableLines({ unreadable, moreUnreadable }: Result): string[] {
@@ -103,7 +136,12 @@ function totalLines(result: Result): string[] {
   if (total === undefined) return [];
 
   const lines = isServed(total)
-    ? [...servedLines(total), keptText(total), ...etcdCostLines(result), uncountedText(total)]
+    ? [
+        ...servedLines(total, result.allKinds?.form),
+        keptText(total),
+        ...etcdCostLines(result),
+        uncountedText(total),
+      ]
     : [...receiptLines(total, result), ...etcdCostLines(result)];
   const token = total.continue === '' ? '' : `continue: ${total.continue}`;
   return [...lines, token].filter((line) => line !== '').map(cellText);
@@ -123,10 +161,11 @@ function etcdCostLines({ etcdCost }: Result): string[] {
 const NUMBER_COLUMNS = ['age', 'size', 'version'];
 
 /** The rows in the panel's default columns, without those that it adds only if it has room. */
-function table({ rows, columns, total, inOneNamespace }: Result, now: number): string[] {
+function table({ rows, columns, total, inOneNamespace, allKinds }: Result, now: number): string[] {
   if (rows.length === 0) return [];
 
-  const all = withFoundInColumn(allColumns(columns, isServed(total)));
+  const listed = allColumns(columns, isServed(total));
+  const all = withFoundInColumn(allKinds ? withoutSizeColumn(listed) : listed);
   const wanted = wantedColumns(all, rows, inOneNamespace);
   const shown = all.filter(({ id, isWide }) => wanted.includes(id) && !isWide);
   const cells = rows.map((row) =>

@@ -148,6 +148,8 @@ export interface ListRow {
   readonly storage?: readonly string[];
   /** The ID of the key's lease in hex, if it has one. Reliable only in a list by prefix. */
   readonly lease?: string;
+  /** Only in a list of every kind on a context: whether the row's kind selects Pods, or is Node. */
+  readonly leadsToPods?: boolean;
   /** For a search: the first field that has the text. */
   readonly foundIn?: string;
   /** For a watch: the writers and fields of the object's latest changes, newest first. */

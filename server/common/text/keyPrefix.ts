@@ -7,7 +7,7 @@ export const withoutQuotes = (word: string): string => word.replace(/^"(.*?)"?$/
 export const EVERY_KIND = '/registry/';
 
 export const isEveryKind = ({ resource }: { readonly resource: string }): boolean =>
-  resource === EVERY_KIND;
+  resource.trim() === EVERY_KIND;
 
 /** Why kubectl's `all` is refused. Advice follows it. */
 export const ALL_IS_NOT_ALL =

@@ -1,5 +1,7 @@
 /** Checks a query as the user types, without contacting the cluster. */
 import { cellText } from '#common/text/escape';
+import { isEveryKind, isKeyPrefix } from '#common/text/keyPrefix';
+import { asSentence } from '#common/text/sentences';
 import { pastedToken } from '#selectors/language/continueTokens';
 import {
   checkListOptions,
@@ -12,6 +14,7 @@ import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
 import { nearestText } from '#engine/kube/resources/suggest';
 import { RequestError } from '#engine/lists/errors';
 import { listForTarget } from '#engine/lists/prepare';
+import { refusePrefixOnContext } from '#engine/sources/apiServer/everyKind/refusal';
 import { FailureError } from '#protocol/messages/errors';
 import type { CheckResult, QueryField, QueryProblem } from '#protocol/queries/check';
 import type { ListQuery } from '#protocol/model';
@@ -20,7 +23,7 @@ import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../knownTargets';
 import { checkSelectorInput } from '../language/selectorInputs';
 import { offerAllResources } from './allResources';
-import { parseLimit, toListRequest } from './query';
+import { asksEachKind, parseLimit, toListRequest } from './query';
 import type { Router } from '../router';
 import type { WatchCacheManager } from '../watchCaches/watchCacheManager';
 
@@ -33,6 +36,9 @@ export function registerCheck(
     const known = knownTarget(query.resource.trim(), holder.current);
     const isServed = holder.current?.id.kind === 'context';
     const result = offerAllResources(checkQuery(query, known, isServed), query, holder.current);
+    if (asksEachKind(query, holder.current)) {
+      return { ...result, unlimited: false, asksEachKind: true };
+    }
 
     // A server sends every object for a search, so a limit on the matches may not stop it.
     const searchesServer = Boolean(query.contains) && holder.current?.id.kind !== 'snapshot';
@@ -131,7 +137,7 @@ function checkResource(query: ListQuery, known: KnownTarget, isServed: boolean):
     );
   }
 
-  if (known.kind === 'target') return [];
+  if (known.kind === 'target') return isServed && isKeyPrefix(word) ? checkServedPrefix(query) : [];
 
   const names = known.nearest().map(cellText);
 
@@ -151,6 +157,17 @@ function checkResource(query: ListQuery, known: KnownTarget, isServed: boolean):
         'warning',
         `"${cellText(word)}" is not a built-in resource${advice}. Custom resources are looked up when the list runs.`,
       );
+}
+
+/** Marks the field for which a context refuses a prefix. */
+function checkServedPrefix(query: ListQuery): QueryProblem[] {
+  // A limit that is no number has its own problem.
+  const refusal = refusePrefixOnContext(toListRequest({ ...query, limit: '' }), false);
+  if (refusal === undefined) return [];
+
+  const position = (['continueToken', 'resourceVersion'] as const).find((name) => query[name]);
+  const field = isEveryKind(query) && position ? position : 'resource';
+  return [fieldProblem(query, field, 'error', asSentence(refusal))];
 }
 
 function checkNamespace(query: ListQuery, known: KnownTarget): QueryProblem[] {

@@ -82,11 +82,11 @@ export class ListEventSender {
     });
   }
 
-  /** Replaces an earlier update of the same request. */
+  /** Replaces an earlier update of the same request. In a list of every kind, each stands for all. */
   page(page: ServedPage, done: boolean, arriving?: Arriving): void {
     this.replace(
       { kind: 'page', page, done, ...(arriving && { arriving }) },
-      (body) => body.kind === 'page' && body.page.n === page.n,
+      (body) => body.kind === 'page' && (body.page.n === page.n || page.kinds !== undefined),
     );
   }
 

@@ -6,7 +6,6 @@ import { BUILT_IN } from '#engine/kube/resources/resources';
 import { escapeFieldValue } from '#engine/kube/selectors/index';
 import { apiGroup } from '#selectors/language/manifest/fields/selectorFields';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
-import type { ListTarget } from '#engine/lists/targets/target';
 import { defaultQuery, type Link, type ListQuery, type ObjectLinks } from '#protocol/model';
 import { findPodRule, selectedPods } from './selectedPods';
 
@@ -30,7 +29,7 @@ const isCronJob = (apiVersion: string, kind: string): boolean =>
   apiVersion.startsWith('batch/') && kind === 'CronJob';
 
 /** Whether objects of this kind can link to their Pods: Nodes, CronJobs, and kinds with a selector for Pods. */
-export function leadsToPods({ groupResource: { group } }: ListTarget, kind: string): boolean {
+export function leadsToPods(group: string, kind: string): boolean {
   const apiVersion = group === '' ? 'v1' : `${group}/v1`;
   return (
     isNode(apiVersion, kind) ||

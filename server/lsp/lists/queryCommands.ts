@@ -7,7 +7,7 @@ import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
-import { toListRequest } from './query';
+import { asksEachKind, toListRequest } from './query';
 import type { Router } from '../router';
 
 export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
@@ -60,7 +60,7 @@ async function findQueryTarget(
   current: OpenConnection | undefined,
   signal: AbortSignal,
 ): Promise<ListTarget> {
-  if (current !== undefined) {
+  if (current !== undefined && !asksEachKind(query, current)) {
     return current.source.findTarget(query, { signal, notice: () => undefined });
   }
 

@@ -3,6 +3,8 @@ import { toHex, utf8Strict } from '#common/cluster/bytes';
 import { truncate } from '#common/text/escape';
 import { leaseText } from '#common/text/leaseText';
 import { detectEncoding } from '#engine/kube/decode/encoding';
+import { groupOf } from '#engine/kube/fields/selectableFields';
+import { groupKindOf } from '#engine/kube/print/groupKind';
 import { keyText } from '#engine/kube/print/keyText';
 import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '#engine/kube/print/printable';
 import { mayBeSecret } from '#engine/kube/print/secrets';
@@ -15,6 +17,7 @@ import type { ListItem } from '#engine/store/interfaces';
 import { storageCells } from '#engine/lists/targets/storedForm';
 import type { StoredValue, ListTarget } from '#engine/lists/targets/target';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
+import { leadsToPods } from './objectLinks';
 
 /** The table cells of an object. */
 export type CellReader = (object: StoredObject) => RowCells;
@@ -23,6 +26,18 @@ export type CellReader = (object: StoredObject) => RowCells;
 export const MAX_CELL_LENGTH = 1000;
 
 const kindColumn: TableColumns = { headers: ['KIND'], cells: ({ kind }) => [kind] };
+
+/** For a list of every kind on a context, whose rows have no stored version to name their group. */
+export const groupKindColumn: TableColumns = {
+  headers: ['KIND'],
+  cells: (object) => [groupKindOf(object)],
+};
+
+/** Says whether a row of such a list has Show Pods in its menu. */
+export function withPodsLink(row: ListRow, { object: stored }: ListItem<StoredValue>): ListRow {
+  const { apiVersion = '', kind = '' } = stored.object ?? {};
+  return { ...row, leadsToPods: leadsToPods(groupOf(apiVersion), kind) };
+}
 
 /** The resource's columns, or KIND for a prefix, which may hold several kinds. */
 export const gridColumns = ({ kind, columns }: ListTarget): TableColumns | undefined =>
@@ -103,8 +118,3 @@ function shownLabels(object: StoredObject, key: Uint8Array): ListRow['labels'] {
     isHidden ? MASK : withoutSecretData(value, object, key),
   ]);
 }
-
-/**
- * A resource's kind in the singular and plural, such as `Pod` and `Pods`. Undefined for a prefix, and
- * for a custom resource without a definition.
- */

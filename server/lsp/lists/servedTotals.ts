@@ -36,12 +36,13 @@ export class ServedTotals {
   }
 
   /** Call it after `addRequest`, if the request succeeded. */
-  addPage({ resourceVersion, continueToken, remainingItemCount }: Page): void {
+  addPage({ resourceVersion, continueToken, remainingItemCount, kinds }: Page): void {
     this.sum &&= {
       ...this.sum,
       resourceVersion: resourceVersion > 0n ? resourceVersion.toString() : null,
       continue: continueToken,
       remainingItemCount: remainingItemCount === null ? null : Number(remainingItemCount),
+      ...(kinds && { kinds }),
     };
   }
 

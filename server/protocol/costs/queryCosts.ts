@@ -19,7 +19,7 @@ export interface QueryCostRow {
   readonly label: string;
   /** Undefined for a line that cannot run. */
   readonly resource: string | undefined;
-  readonly state: 'done' | 'running' | 'failed' | 'stopped' | 'skipped' | 'not run';
+  readonly state: 'done' | 'incomplete' | 'running' | 'failed' | 'stopped' | 'skipped' | 'not run';
 }
 
 /** What every table of a file's lists knows about a row. */

@@ -47,6 +47,8 @@ export interface CheckResult {
   readonly unlimited: boolean;
   /** Whether a watch cache would be filled first, which needs confirmation. */
   readonly fillsCache?: true;
+  /** A context would list each kind in turn, which cannot be measured first. */
+  readonly asksEachKind?: true;
 }
 
 /** The cursor in a selector input. */

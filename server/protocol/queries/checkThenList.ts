@@ -4,7 +4,14 @@ import type { CheckResult, QueryProblem } from './check';
 import { failureIn } from '../messages/errors';
 import type { ListParams, ListQuery, Measure } from '../model';
 import type { ListToRun } from './panelList';
-import { fillsCacheText, MAX_LIGHT_OBJECTS, readsAll, readsPages, weightOf } from './unlimited';
+import {
+  fillsCacheText,
+  MAX_LIGHT_OBJECTS,
+  readsAll,
+  readsPages,
+  SEARCHES_CLUSTER,
+  weightOf,
+} from './unlimited';
 
 export type Clearance = Required<Pick<ListParams, 'confirmed' | 'measured'>>;
 
@@ -48,13 +55,36 @@ export async function checkThenList<Done>(
   const error = check.problems.find(({ severity }) => severity === 'error');
   if (error) return { end: 'invalid', check, error };
 
+  const clearance = check.asksEachKind
+    ? await clearEveryKind(read, steps)
+    : await clearBySize(read, check, steps);
+  if (clearance === undefined) return { end: 'declined' };
+  if (!steps.isWanted()) return { end: 'abandoned' };
+  return { end: 'listed', done: await steps.list(clearance) };
+}
+
+/** Asks only before a search in all namespaces, which fetches the whole cluster. Undefined if the user declines. */
+async function clearEveryKind(
+  { query }: PlannedRead,
+  steps: QuestionSteps,
+): Promise<Clearance | undefined> {
+  const searchesCluster = Boolean(query.contains) && query.namespace === '';
+  if (searchesCluster && !(await steps.confirm(SEARCHES_CLUSTER, false))) return undefined;
+  return { confirmed: false, measured: false };
+}
+
+/** Measures a list that may be large, and asks if it is. Undefined if the user declines. */
+async function clearBySize(
+  read: PlannedRead,
+  check: CheckResult,
+  steps: QuestionSteps,
+): Promise<Clearance | undefined> {
   const fillsCache = check.fillsCache === true;
   const measured = fillsCache || check.unlimited;
   const confirmed = measured && (await agreed(read.query, fillsCache, steps));
-  if (confirmed === undefined) return { end: 'declined' };
-  if (!measured && !(await mayReadPages(read, steps))) return { end: 'declined' };
-  if (!steps.isWanted()) return { end: 'abandoned' };
-  return { end: 'listed', done: await steps.list({ confirmed, measured }) };
+  if (confirmed === undefined) return undefined;
+  if (!measured && !(await mayReadPages(read, steps))) return undefined;
+  return { confirmed, measured };
 }
 
 /**

@@ -47,6 +47,10 @@ export function readsAll(query: ListQuery, measure: Measure): string {
   return `This reads ${all} ${how} of about ${roughBytes(bytes)}, ${why}.`;
 }
 
+/** The confirmation text for a search of every kind in all namespaces, on a context. */
+export const SEARCHES_CLUSTER =
+  'An API server cannot search, so this may download every object of the cluster. Of Secrets, it reads only the metadata.';
+
 /** The confirmation text for several pages. `isRest`: they follow those on the screen. */
 export function readsPages(query: ListQuery, measure: Measure, isRest: boolean): string {
   const { keys, bytes, isFiltered, isServed, isSizeUnknown } = measure;

@@ -133,6 +133,10 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
   return [...before, ...(isJson ? [] : storageColumns), ...own, ...rest];
 }
 
+/** For rows that came as metadata, whose size is not their object's. */
+export const withoutSizeColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.filter(({ id }) => id !== 'size');
+
 /** A value may be a password, so no file gets it. */
 const valueColumn: GridColumn = {
   id: 'value',

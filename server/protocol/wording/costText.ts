@@ -6,7 +6,8 @@ import { joined } from '#common/text/sentences';
 import { duration } from '#common/text/time';
 import { listCost } from '../costs/listCost';
 import type { ListTotal, RequestEntry, TotalEntry } from '../model';
-import { isServed, type ServedPage, type ServedTotal } from '../costs/served';
+import { isServed, lacksKinds, type ServedPage, type ServedTotal } from '../costs/served';
+import { SOME_KINDS_MISSED } from './kindsText';
 import { measuredText } from './servedText';
 import type { WatchUpdate } from '../messages/watch';
 
@@ -142,7 +143,12 @@ export const fixedPagesText = (limit: number | bigint, requests: string): string
 /** `100 rows from 12,700 keys in 7 requests`, or `100 rows in 1 request · 230.0 kB · 45 ms`. */
 export function rowsCostText(total: ListTotal): string {
   const rows = counted(total.returned, 'row');
-  if (isServed(total)) return `${rows} in ${measuredText(total)}`;
+  if (isServed(total)) {
+    return joined([
+      `${rows} in ${measuredText(total)}`,
+      lacksKinds(total) ? SOME_KINDS_MISSED : '',
+    ]);
+  }
 
   const requests = counted(listCost(total).requests, 'request');
   return `${rows} from ${counted(total.fetched, 'key')} in ${requests}`;

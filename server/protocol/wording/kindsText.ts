@@ -32,6 +32,9 @@ function searchedText(record: KindsSearched): string {
 export const kindsDoneText = ({ done, total }: NonNullable<ServedPage['kinds']>): string =>
   `${thousands(done)} of ${counted(total, 'kind')} done`;
 
+/** Follows the count of rows where there is no room to name the gaps. */
+export const SOME_KINDS_MISSED = 'some kinds not searched';
+
 /** For a list without rows. Begins in lower case. */
 export function nothingFoundText(record: KindsSearched): string {
   const { missingNamespace, gaps, searched } = record;

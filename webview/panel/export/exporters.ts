@@ -19,7 +19,12 @@ const appended = (columns: readonly GridColumn[]): (readonly [string, GridColumn
     exportName === undefined ? [] : [[exportName, copy] as const],
   );
 
-export function toCsv(rows: Iterable<ListRow>, columns: readonly GridColumn[] = []): string {
+/** `hasSizes` is false for rows that came as metadata. */
+export function toCsv(
+  rows: Iterable<ListRow>,
+  columns: readonly GridColumn[] = [],
+  hasSizes = true,
+): string {
   const more = appended(columns);
   const values = Array.from(rows, (row) => [
     row.namespace,
@@ -27,7 +32,7 @@ export function toCsv(rows: Iterable<ListRow>, columns: readonly GridColumn[] = 
     labelsText(row.labels),
     row.created,
     row.version,
-    row.size,
+    hasSizes ? row.size : '',
     ...more.map(([, copy]) => copy(row)),
   ]);
   return csvText([...csvColumns, ...more.map(([name]) => name)], values, { keepControls: true });
@@ -38,6 +43,7 @@ function plainRows(
   rows: Iterable<ListRow>,
   hasKeys: boolean,
   columns: readonly GridColumn[],
+  hasSizes: boolean,
 ): object[] {
   const more = appended(columns);
   return Array.from(rows, (row) => ({
@@ -46,7 +52,7 @@ function plainRows(
     labels: Object.fromEntries(row.labels),
     created: row.created,
     resourceVersion: row.version,
-    size: row.size,
+    size: hasSizes ? row.size : null,
     ...(hasKeys && { keyHex: row.key }),
     ...Object.fromEntries(more.map(([name, copy]) => [name, copy(row)])),
   }));
@@ -57,16 +63,18 @@ export function rowsToJson(
   rows: Iterable<ListRow>,
   hasKeys = true,
   columns: readonly GridColumn[] = [],
+  hasSizes = true,
 ): string {
-  return `${JSON.stringify(plainRows(rows, hasKeys, columns), null, 2)}\n`;
+  return `${JSON.stringify(plainRows(rows, hasKeys, columns, hasSizes), null, 2)}\n`;
 }
 
 export function toNdjson(
   rows: Iterable<ListRow>,
   hasKeys = true,
   columns: readonly GridColumn[] = [],
+  hasSizes = true,
 ): string {
-  return plainRows(rows, hasKeys, columns)
+  return plainRows(rows, hasKeys, columns, hasSizes)
     .map((row) => `${JSON.stringify(row)}\n`)
     .join('');
 }

@@ -1,5 +1,6 @@
 /** What leaves the page: copies, files, and texts that open as documents. */
 import { findOwnFilter } from '#common/text/listFilters';
+import { lacksKinds } from '#protocol/costs/served';
 import { takeHandle } from '#protocol/messages/handle';
 import type { CommandsParams, ListQuery, QueryCommands } from '#protocol/model';
 import type { ExportFormat } from '#protocol/messages/panel';
@@ -9,7 +10,7 @@ import type { PanelClient } from '#protocol/messages/panelRpc';
 import { listToCopy, type ListToCopy } from './listToCopy';
 import { lacksToken } from '../run/shownList';
 import { sourceText } from '../query/sourceChoices';
-import { clusterKey, handleOfRun, wholeEtcdCost, type Run } from '../run/run';
+import { clusterKey, handleOfRun, listsEveryKind, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
 import type { CopiedTable } from './tableText';
 import { connectFirst, noCommand, tokenNotStored } from '../texts';
@@ -18,9 +19,12 @@ import { connectFirst, noCommand, tokenNotStored } from '../texts';
  * Whether a run can be copied as this kind of command. A tool must be able to name the run's source.
  * Otherwise it would read its default cluster.
  */
-export function hasCommand({ query, served, source }: Run, which: keyof QueryCommands): boolean {
+export function hasCommand(run: Run, which: keyof QueryCommands): boolean {
+  const { query, served, source } = run;
   if (which === 'etcdctl') return !served && source?.kind !== 'snapshot';
-  return which === 'etcdList' || which === 'queryFile' || !findOwnFilter(query);
+
+  const needsOurCommand = findOwnFilter(query) !== undefined || listsEveryKind(run);
+  return which === 'etcdList' || which === 'queryFile' || !needsOurCommand;
 }
 
 export class Outputs {
@@ -146,10 +150,11 @@ export class Outputs {
     const { run, watch } = this.store.state;
     if (!run) return;
 
+    const hasSizes = !listsEveryKind(run);
     const write = {
-      csv: () => toCsv(rows, columns),
-      json: () => rowsToJson(rows, !run.served, columns),
-      ndjson: () => toNdjson(rows, !run.served, columns),
+      csv: () => toCsv(rows, columns, hasSizes),
+      json: () => rowsToJson(rows, !run.served, columns, hasSizes),
+      ndjson: () => toNdjson(rows, !run.served, columns, hasSizes),
       receipt: () =>
         toReceipt(
           run.served ? run.pages.filter(({ ended }) => ended) : run.requests,
@@ -162,7 +167,10 @@ export class Outputs {
 
     // Watched rows are newer than their list.
     const revision = watch.rows && format !== 'receipt' ? null : run.total?.resourceVersion;
-    const suggestedName = fileName(resource, namespace, revision ?? null, ending);
+
+    // A file of rows has no place for the gaps.
+    const mark = lacksKinds(run.total) ? 'incomplete.' : '';
+    const suggestedName = fileName(resource, namespace, revision ?? null, mark + ending);
     void attempt(this.store, () =>
       this.rpc.call('export', { format, text: write[format](), suggestedName }),
     );

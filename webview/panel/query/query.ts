@@ -1,6 +1,8 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
-import { byFilter, FILTERS } from '#common/text/listFilters';
+import { isEveryKind } from '#common/text/keyPrefix';
+import { appliedFilters, byFilter, FILTERS } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/queries/check';
+import type { Extent } from '#protocol/queries/panelList';
 import { defaultQuery, type ListQuery, type ResourceEntry } from '#protocol/model';
 import type { Ability } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
@@ -61,6 +63,16 @@ export const optionNeeds = {
 
 export const lacks = (status: ConnectionStatus, ability: Ability): boolean =>
   status.state === 'connected' && status.cannot[ability] !== undefined;
+
+/**
+ * How far Run reads. On a context, a selector on every kind of a namespace reads past the default
+ * limit: Pods and Events would fill it, and hide the kinds after them.
+ */
+export function firstExtent(query: ListQuery, status: ConnectionStatus): Extent {
+  const isNarrow = query.namespace !== '' && appliedFilters(query).length > 0;
+  const isOfAllKinds = lacks(status, 'keys') && isEveryKind(query);
+  return isOfAllKinds && isNarrow && query.limit === defaultQuery.limit ? 'all' : 1;
+}
 
 /** The edit that resets the options that are set although the source lacks them. */
 export function resetUnsupported(query: ListQuery, status: ConnectionStatus): Partial<ListQuery> {

@@ -21,7 +21,7 @@ import { estimateRest } from '../explain/estimateFromRun';
 import { attempt, failureOfError, reportOtherConnection, send } from '../failures';
 import type { FocusTarget } from '../focusTarget';
 import type { KeptScreen } from '../panelState';
-import { emptyQuery } from '../query/query';
+import { emptyQuery, firstExtent } from '../query/query';
 import type { QueryForm } from '../query/queryForm';
 import type { Trail } from '../rows/trail';
 import { hidesRun } from '../state';
@@ -31,6 +31,7 @@ import type { Watcher } from '../watch/watcher';
 import {
   canResume,
   handleOfRun,
+  isCutOff,
   isRunning,
   type Continuation,
   type Run,
@@ -69,8 +70,9 @@ export class ListRunner {
   run(over: Partial<ListQuery> = {}): Promise<void> {
     const { state } = this.store;
     const shown = runInBar(state);
-    const extent = shown?.past ? listOfRun(shown).extent : 1;
-    return this.runList({ query: { ...state.query, ...over }, extent });
+    const query = { ...state.query, ...over };
+    const extent = shown?.past ? listOfRun(shown).extent : firstExtent(query, state.status);
+    return this.runList({ query, extent });
   }
 
   /** Runs the query on the open source, although it was meant for another. */
@@ -338,8 +340,8 @@ export class ListRunner {
     if (resume?.token && canResume(run)) await this.continueList('resume', extent, resume.token);
     else if (phase === 'done' && total?.continue) {
       await this.continueList('nextPage', extent, total.continue);
-    } else if (phase === 'stopped' && this.requireConnection()) {
-      // It has no whole page.
+    } else if ((phase === 'stopped' || isCutOff(run)) && this.requireConnection()) {
+      // It has no token.
       await this.checkThenList({ ...this.trail.listOf(run), extent, ...FRESH });
     }
   }

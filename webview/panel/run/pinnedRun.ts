@@ -7,12 +7,13 @@ import { isKnown, likelyOf, servedByOf, toFigure, type Lane } from '#protocol/co
 import type { PageRead } from '#protocol/costs/estimate';
 import { listCost } from '#protocol/costs/listCost';
 import { missingLane } from '#protocol/costs/measuredPlan';
+import { SOME_KINDS_MISSED } from '#protocol/wording/kindsText';
 import { amountText } from '#protocol/wording/planFigures';
 import { keysLabel } from '#protocol/wording/planLabels';
 import { listText } from '#protocol/wording/queryText';
 import { sameSource } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { isServed } from '#protocol/costs/served';
+import { isServed, lacksKinds } from '#protocol/costs/served';
 import type { ResourceEntry } from '#protocol/model';
 import { fullResourceName } from '../query/query';
 import { isOfOtherSource, isRunning, progressOf, type Run } from './run';
@@ -76,6 +77,7 @@ export function runLabel(run: Run, status: ConnectionStatus): string {
   const label = listText(
     listOfRun(run),
     total && !isServed(total) && total.streamed ? 'streamed' : '',
+    lacksKinds(total) ? SOME_KINDS_MISSED : '',
   );
   const isOpen = status.state === 'connected' && !isOfOtherSource(run, status);
   return isOpen ? label : `${label} · ${connection}`;
@@ -97,6 +99,8 @@ export function listSameResource(a: Run, b: Run, resources: readonly ResourceEnt
 
 /** Whether both runs did the same job: neither has stopped short of the rows that the other returned. */
 export function didSameJob(pinned: PinnedFigures, now: PinnedFigures): boolean {
+  if (lacksKinds(pinned.run.total) || lacksKinds(now.run.total)) return false;
+
   const most = Math.max(pinned.returned, now.returned);
   return [pinned, now].every(
     ({ run, returned }) => run.phase === 'done' && (!run.total?.continue || returned === most),

@@ -1,11 +1,12 @@
 /** One run: a list and what was appended to it by Next page. */
 import type { Arriving } from '#common/text/arrivingText';
+import { isEveryKind } from '#common/text/keyPrefix';
 import { sampleCost, type OwnReads } from '#common/text/ownReads';
 import type { ConnectionHandle } from '#protocol/messages/handle';
 import type { Failure } from '#protocol/messages/errors';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import { isOwnRead, ownReadsIn } from '#protocol/costs/listCost';
-import { isServed, type ServedPage } from '#protocol/costs/served';
+import { isServed, kindsIn, type ServedPage } from '#protocol/costs/served';
 import { sameSource, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type {
@@ -177,6 +178,9 @@ export function freshRun(
     pastBytes: null,
   };
 }
+
+/** Whether the run asks an API server for each kind in turn. Its only page then stands for all requests. */
+export const listsEveryKind = ({ served, query }: Run): boolean => served && isEveryKind(query);
 
 /** The requests that the run sent, to etcd or to an API server. */
 export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
@@ -367,11 +371,17 @@ export function withTokens(
 export function hasNextPage(run: Run, status: ConnectionStatus, watch: WatchState): boolean {
   // A watch's rows stay when it is turned off.
   const isWatched = isOn(watch) || watch.rows !== undefined;
-  if (isWatched || run.past || isElsewhere(run, status)) return false;
+  if (isWatched || run.past || isElsewhere(run, status) || listsEveryKind(run)) return false;
 
   // Stop may come in the first page, or just after the last.
   if (run.phase === 'stopped') return run.complete?.continue !== '';
   return canResume(run) || (run.phase === 'done' && Boolean(run.total?.continue));
+}
+
+/** Whether Stop or the limit has ended a list of every kind. It has no token, so it must start again. */
+export function isCutOff(run: Run): boolean {
+  const hasHitLimit = kindsIn(run.total)?.gaps.some(({ why }) => why === 'limit') ?? false;
+  return listsEveryKind(run) && !run.past && (run.phase === 'stopped' || hasHitLimit);
 }
 
 export type RunningRun = Run & { readonly phase: 'running' | 'stopping' };
@@ -453,7 +463,7 @@ export function progressOf(run: Run): RunProgress {
   }
 
   return {
-    requests: requests.length,
+    requests: listsEveryKind(run) ? (run.pages[0]?.n ?? 0) : requests.length,
     fetched,
     returned: run.past ? (run.total?.returned ?? 0) : run.rowCount,
     bytes: run.pastBytes ?? size,

@@ -5,7 +5,7 @@ import type { ListDone, ListEvent } from '#protocol/model';
 import { skippedIn } from '#protocol/costs/listCost';
 import { isServed } from '#protocol/costs/served';
 import { listEnding } from '#protocol/queries/panelList';
-import { isRunning, withTokens } from './run';
+import { isRunning, listsEveryKind, withTokens } from './run';
 import type { Run, RunPage, RunRequest, Snapshot } from './run';
 import { hasYourServer } from './runPlan';
 
@@ -49,7 +49,9 @@ export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
     return { ...draft, served: false, requests: withRequests(run.requests, requests) };
   }
 
-  if (pages.length > 0) return { ...draft, served: true, pages: withRequests(run.pages, pages) };
+  const last = pages.at(-1);
+  if (last?.kinds) return { ...draft, pages: [last] };
+  if (last) return { ...draft, served: true, pages: withRequests(run.pages, pages) };
   return draft;
 }
 
@@ -102,7 +104,7 @@ export function afterDone(run: Run, listId: string, done: ListDone): Run {
   return {
     ...ended(run, done.failure),
     served,
-    isWorkingOut: !done.failure && (served || hasYourServer(run)),
+    isWorkingOut: !done.failure && !listsEveryKind(run) && (served || hasYourServer(run)),
     total: addTotals(run.before, done.total, run.query.limit),
     ...(!done.failure && { complete: addTotals(run.completeBefore, done.total, run.query.limit) }),
     tokens: withTokens(run, [done.total]),

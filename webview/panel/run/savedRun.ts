@@ -40,6 +40,11 @@ export const KEPT_TEXTS: ReadonlySet<string> = new Set([
   'code',
   'whyUncounted',
   'why',
+  // Of a list of every kind. The query has the namespace too.
+  'kinds',
+  'groups',
+  'computed',
+  'missingNamespace',
   // Of a run that 1.6.0 stored. A placeholder for `basis` would make the whole run invalid.
   'basis',
   'summary',

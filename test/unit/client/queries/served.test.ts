@@ -1,5 +1,5 @@
 /** A list through an API server in a query file's results, in the history and in Recent. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CancellationToken } from 'vscode-jsonrpc/node';
 import { runTooltip } from '#client/explorer/runText';
 import { bounded, History, historyKey } from '#client/panel/history';
@@ -9,7 +9,8 @@ import { Collected } from '#client/queries/collected';
 import { Lists } from '#client/queries/lists';
 import { receiptText } from '#client/queries/receiptText';
 import { resultsText } from '#client/queries/resultText';
-import type { HistoryEntry } from '#protocol/model';
+import type { HistoryEntry, ListRow } from '#protocol/model';
+import type { KindsSearched } from '#protocol/queries/kindsSearched';
 import type { ServedTotal } from '#protocol/costs/served';
 import type { Lane } from '#protocol/costs/costPlan';
 import { FakeMemory, FakeServer, query, total as receipt, handle } from '../support';
@@ -168,4 +169,46 @@ it('keeps the first and last pages of a long run, beside older entries', async (
   const [first, second] = new History(memory).entries();
   expect([first?.pages?.length, first?.pages?.at(-1)?.n]).toEqual([maxRequests, 1000]);
   expect(second).toEqual(older);
+});
+
+describe('a list of every kind', () => {
+  const forbidden = { why: 'forbidden', kinds: ['secrets'], groups: [] } as const;
+  const whole = { searched: 2, gaps: [], computed: [], clusterScoped: 0 };
+  const partial = { ...whole, gaps: [forbidden] };
+  const ended = (kinds: KindsSearched) => ({ ...total, continue: '', kinds });
+
+  function running(rows: readonly ListRow[]): Collected {
+    const collected = new Collected('all', 10);
+    const progress = { ...page, form: 'metadata', kinds: { done: 1, total: 3 } } as const;
+    collected.take({ kind: 'page', page: progress, done: false });
+    collected.take({ kind: 'rows', rows });
+    return collected;
+  }
+
+  it('says how many kinds are done', () => {
+    const collected = running([row('a')]);
+    expect(collected.progress).toBe('1 row · 1 of 3 kinds done');
+    expect(resultsText([collected], at)).toContain('1 row · running · 1 of 3 kinds done');
+  });
+
+  it.each([
+    [[row('a')], whole, '1 row · complete\nNote: Searched all 2 kinds.\n'],
+    [[row('a')], partial, '1 row · some may be missing\nWarning: 1 of 3 kinds was not fully'],
+    [[], partial, 'may be missing.\n  Forbidden: secrets\n'],
+    [[], partial, 'Nothing found in 2 of 3 kinds\n'],
+    [[], { ...whole, missingNamespace: 'shopp' }, 'the namespace shopp does not exist'],
+  ])('says what it has searched: %#', (rows, kinds, text) => {
+    const collected = running(rows);
+    collected.done(done({ total: ended(kinds) }));
+    expect(resultsText([collected], at)).toContain(text);
+    expect(resultsText([collected], at)).toContain('4.6 kB of metadata');
+    expect(resultsText([collected], at)).not.toContain('SIZE');
+  });
+
+  it.each([whole, partial])('shows a gap, if any, in its lens and in Recent: %#', (kinds) => {
+    const lens = receiptText({ at, connection: 1, total: ended(kinds) }, at);
+    for (const text of [lens, runTooltip({ ...entry, total: ended(kinds) })]) {
+      expect(text.includes('some kinds not searched')).toBe(kinds === partial);
+    }
+  });
 });

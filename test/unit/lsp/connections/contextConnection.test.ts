@@ -279,14 +279,12 @@ it('reads the metrics again on a refresh, unless the server is down', async () =
   expect(requests.slice(before).filter(({ url }) => /metrics|readyz/.test(url ?? ''))).toEqual([]);
 });
 
-it('has no history to recover from, and no keys for `all`', async () => {
+it('has no history to recover from', async () => {
   const { client } = await connect(403);
   const params = { subject: { namespace: 'web' }, confirmed: false, showSecrets: false };
   expect((await refusalOf(client.request('etcdList/recover', params))).failure.code).toBe(
     'badRequest',
   );
-  const { problems } = await client.request('etcdList/check', query({ resource: 'all' }));
-  expect(problems[0]?.message).toContain('list one at a time');
 });
 
 it('does not suggest listing keys for an unknown resource', async () => {

@@ -112,7 +112,10 @@ describe('a list', () => {
     const asked = query({ resource: 'all', namespace: 'web' });
     const { problems } = await client.request('etcdList/check', asked);
     expect(problems).toMatchObject([
-      { severity: 'error', fixes: [{ title: 'List everything in web', runs: true }] },
+      {
+        severity: 'error',
+        fixes: [{ title: 'List everything in web, including Secrets', runs: true }],
+      },
     ]);
     const resource = problems[0]!.fixes![0]!.text;
     const params = { listId: 'kinds', follow: false, confirmed: true, cells: true };

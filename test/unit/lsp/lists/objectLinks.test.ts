@@ -137,7 +137,7 @@ it('leads from a CronJob to Pods only through its Jobs', () => {
     metadata: { name: 'a' },
   });
   expect(pods).toEqual({ needsJobs: true });
-  expect(leadsToPods({ groupResource: { group: 'batch' } } as never, 'CronJob')).toBe(true);
+  expect(leadsToPods('batch', 'CronJob')).toBe(true);
 });
 
 it('leads from a StatefulSet to the claims of its templates', () => {

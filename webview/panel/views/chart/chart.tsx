@@ -7,7 +7,14 @@ import { BARS_HEIGHT } from '../../chart/chartLayout';
 import { isReadAtOnce, keyRangeOf } from '../../chart/keyRange';
 import type { PanelState } from '../../panelState';
 import { isPinned } from '../../run/pinnedRun';
-import { awaitsEtcdCost, isElsewhere, isRunning, requestsOf, type Run } from '../../run/run';
+import {
+  awaitsEtcdCost,
+  isElsewhere,
+  isRunning,
+  listsEveryKind,
+  requestsOf,
+  type Run,
+} from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
 import { planOfRun } from '../../run/runPlan';
 import { hidesRun } from '../../state';
@@ -20,7 +27,10 @@ import { focusById, type ViewProps } from '../view';
 const LOW_BARS_HEIGHT = 84;
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
-  const { run, pinned } = state;
+  const { pinned } = state;
+
+  // A list of every kind has no pages of etcd to draw.
+  const run = state.run && listsEveryKind(state.run) ? null : state.run;
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
   const [isFolded, setFolded] = useState(false);

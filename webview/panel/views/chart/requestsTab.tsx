@@ -8,13 +8,16 @@ import { apiServerTable, etcdTable, type RequestTable } from '../../run/requestC
 import { layoutRequests, type RequestGrid } from '../../run/requestGrid';
 import { REQUEST_STAGES, timesOf, waterfallOf, type Timed } from '../../chart/requestTimes';
 import { requestsMade } from '../../run/runPages';
-import { requestsOf, type Run } from '../../run/run';
+import { listsEveryKind, requestsOf, type Run } from '../../run/run';
 import { ownReadsText } from '../../run/totalsText';
 import { TimeStrip } from './timeStrip';
 import type { ViewProps } from '../view';
 import { VirtualRows, type VirtualRow } from '../controls/virtualRows';
 import { addOverflowTooltips } from '../controls/overflowTooltips';
 import type { PanelState } from '../../panelState';
+
+const ONLY_TOTALS =
+  'This list sends a request for each kind, several at a time, and keeps only their totals. List one resource to see its requests.';
 
 /** The Requests tab's note on what it lacks. History keeps only the first and last requests of a long run. */
 function hintOf(run: Run | null): string {
@@ -37,6 +40,14 @@ function hintOf(run: Run | null): string {
 }
 
 export function RequestsTab({ state }: ViewProps): VNode {
+  if (state.run && listsEveryKind(state.run)) {
+    return (
+      <div class="trips-box">
+        <p class="quiet hint">{ONLY_TOTALS}</p>
+      </div>
+    );
+  }
+
   const hint = hintOf(state.run);
   return (
     <div class="trips-box">

@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { cellText } from '#common/text/escape';
+import { isEveryKind } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import type { Chain, ExplainedList, VersionSource } from '#protocol/messages/explain';
@@ -9,6 +10,7 @@ import { planNote, yourSentence } from '#protocol/wording/planSentences';
 import type { ExplainState } from '../../explain/explainState';
 import { hidesRun } from '../../state';
 import type { PanelState } from '../../panelState';
+import { lacks } from '../../query/query';
 import { planOfRun } from '../../run/runPlan';
 import { whyRun } from '../../run/whyRun';
 import { EstimateView } from './estimateView';
@@ -37,6 +39,17 @@ export function ExplainTab(view: ViewProps): VNode {
   useLayoutEffect(() => {
     if (whyPresses > 0) document.getElementById('why-run')?.scrollIntoView({ block: 'nearest' });
   }, [whyPresses, answer === null]);
+
+  if (lacks(state.status, 'keys') && isEveryKind(state.query)) {
+    return (
+      <div class="explain-tab">
+        <p>
+          On a context, each kind is a list with a cost of its own. Name a resource to explain it.
+        </p>
+      </div>
+    );
+  }
+
   const verdict = isOpen && answer && verdictOf(answer, isDrawnAbove, view);
   return (
     <div class="explain-tab">

@@ -8,7 +8,7 @@ import type { QueryCommands } from '#protocol/model';
 import type { ShownTable } from '../../export/exporters';
 import { listToCopy } from '../../export/listToCopy';
 import { hasCommand } from '../../export/outputs';
-import { hasNextPage, isElsewhere, type Run } from '../../run/run';
+import { hasNextPage, isCutOff, isElsewhere, listsEveryKind, type Run } from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
 import type { PanelState } from '../../panelState';
 import { nameOf } from '../../state';
@@ -61,6 +61,7 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
   const { outputs } = controller;
   const elsewhere = isElsewhere(run, status);
   const isLast = !hasNextPage(run, status, watch);
+  const mayFetchAll = !isLast || (isCutOff(run) && !elsewhere);
   const isUncounted = !isLast && selectorsOf(run).length > 0;
   const count = watch.rows
     ? rowCountText(watch.rows.length, 0, false, mayLackRows(run))
@@ -90,8 +91,8 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
         {freshnessText(state)}
       </span>
       <div class="footer-actions">
-        <NextPage controller={controller} disabled={isLast} />
-        <Button disabled={isLast} onClick={() => void controller.lists.fetchAllPages()}>
+        {!listsEveryKind(run) && <NextPage controller={controller} disabled={isLast} />}
+        <Button disabled={!mayFetchAll} onClick={() => void controller.lists.fetchAllPages()}>
           Fetch all pages
         </Button>
         <Menu text="Copy" side="above at-end" entries={copyEntries} />

@@ -10,12 +10,13 @@ import {
   withChangedColumn,
   withFoundInColumn,
   withLeaseColumn,
+  withoutSizeColumn,
   withValueColumn,
   type ColumnsLayout,
   type GridColumn,
 } from '#protocol/rows/columns';
 import type { Controller } from '../../controller';
-import type { Run } from '../../run/run';
+import { listsEveryKind, type Run } from '../../run/run';
 import type { MenuEntry } from '../controls/menuList';
 import { TextWidth } from '../controls/textWidth';
 import type { PanelState } from '../../panelState';
@@ -105,11 +106,14 @@ export class GridColumns {
     }
 
     const list = run?.columns ?? (isSameResource ? this.list : null);
-    if (run?.served === this.run?.served && isSameList(list, this.list)) return false;
+    const isSameSource = run?.served === this.run?.served;
+    if (isSameResource && isSameSource && isSameList(list, this.list)) return false;
 
     this.list = list;
     const all = allColumns(list, run?.served);
-    this.all = isKeyPrefix(run?.query.resource ?? '') ? withLeaseColumn(all) : all;
+    if (run && listsEveryKind(run)) this.all = withoutSizeColumn(all);
+    else this.all = isKeyPrefix(run?.query.resource ?? '') ? withLeaseColumn(all) : all;
+
     return true;
   }
 

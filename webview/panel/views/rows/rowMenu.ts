@@ -70,16 +70,21 @@ function linksFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
   return [null, ...items];
 }
 
-/** A row's API group; empty for the core group. In a list of several kinds, only the stored version names it. */
-function groupOf({ storage }: ListRow, { kind, resource }: ListColumns): string {
-  return (kind ? /\.(.+)/.exec(resource) : /(.+)\//.exec(storage?.[0] ?? ''))?.[1] ?? '';
+/** What follows the first dot of a name such as `deployments.apps`. */
+const groupIn = (name: string): string => /\.(.+)/.exec(name)?.[1] ?? '';
+
+/** A row's kind and API group, which is empty for the core group. */
+function typeOf({ cells, storage }: ListRow, columns: ListColumns): [kind: string, group: string] {
+  if (columns.kind) return [columns.kind.one, groupIn(columns.resource)];
+
+  // Among several kinds, the stored version names the group. On a context, the cell does.
+  const cell = cells?.[columns.headers.indexOf('KIND')] ?? '';
+  return [cell.replace(/\..*/, ''), /(.+)\//.exec(storage?.[0] ?? '')?.[1] ?? groupIn(cell)];
 }
 
 function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
-  const kind = columns.kind?.one ?? row.cells?.[columns.headers.indexOf('KIND')];
-
   // A custom kind may have the name of a built-in one.
-  const group = groupOf(row, columns);
+  const [kind, group] = typeOf(row, columns);
   if (kind === 'Event' && ['', 'events.k8s.io'].includes(group)) return ['object'];
 
   if (kind === 'Deployment' && ['apps', 'extensions'].includes(group)) {
@@ -88,8 +93,9 @@ function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
 
   if (kind === 'StatefulSet' && group === 'apps') return ['pods', 'claims', 'events', 'owner'];
 
-  // In a list of several kinds, any object may select Pods.
-  return columns.leadsToPods || !columns.kind ? ['pods', 'events', 'owner'] : ['events', 'owner'];
+  // In a list of several kinds, any object may select Pods, unless its row says otherwise.
+  const leadsToPods = row.leadsToPods ?? columns.leadsToPods ?? !columns.kind;
+  return leadsToPods ? ['pods', 'events', 'owner'] : ['events', 'owner'];
 }
 
 /** The menu entries that copy a row as a kubectl command. Plain keys and undecoded rows get none. */

@@ -3,7 +3,8 @@ import { arrivingText } from '#common/text/arrivingText';
 import { counted } from '#common/text/numbers';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { listCost } from '#protocol/costs/listCost';
-import { isServed } from '#protocol/costs/served';
+import { isServed, kindsIn } from '#protocol/costs/served';
+import { gapsHeadline } from '#protocol/wording/kindsText';
 import { arrivingIn, hasEnded, isOtherList, isRunning, progressOf, type Run } from '../../run/run';
 import { intendedText } from '../../query/sourceChoices';
 import type { PanelState } from '../../panelState';
@@ -27,8 +28,10 @@ export function announcement(run: Run): string {
   const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';
   const more = total.continue === '' ? '' : ' More rows are available.';
   const damaged = run.damage === undefined ? '' : ' The snapshot is damaged.';
+  const kinds = kindsIn(total);
+  const gaps = kinds?.gaps.length ? ` ${gapsHeadline(kinds)}.` : '';
   const keys = isServed(total) ? '' : ` from ${counted(total.fetched, 'key')}`;
-  return `${what}${counted(total.returned, 'row')}${keys} in ${counted(listCost(total).requests, 'request')}.${later}${more}${damaged}`;
+  return `${what}${counted(total.returned, 'row')}${keys} in ${counted(listCost(total).requests, 'request')}.${later}${more}${damaged}${gaps}`;
 }
 
 function connectionNews(status: ConnectionStatus): string {

@@ -16,8 +16,7 @@ import {
 } from '../../run/pinnedRun';
 import { focusById, type ViewProps } from '../view';
 
-const UNEQUAL_WORK =
-  'The runs are not compared, because one was stopped or has more pages to read.';
+const UNEQUAL_WORK = 'The runs are not compared, because one was stopped or has more to read.';
 const OTHER_RESOURCE = 'The runs are not compared, because they list different resources.';
 
 export function Pinned({ state, controller: { store } }: ViewProps): VNode | null {

@@ -4,12 +4,13 @@ import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import type { Controller } from '../../controller';
 import { oldFiguresText } from '../../run/pinnedRun';
-import { isElsewhere, isRunning, progressOf, type Run } from '../../run/run';
+import { isElsewhere, isRunning, listsEveryKind, progressOf, type Run } from '../../run/run';
 import { runDetails } from '../../run/runDetails';
 import { hidesRun } from '../../state';
 import { ProgressRing } from '../../toolkit';
 import { countingText } from '../../run/totalsText';
 import { Buttons, FailureView, settingActions } from './failure';
+import { KindsTotals } from './kindsTotals';
 import { Offer } from './offer';
 import { Pinned } from './pinned';
 import { RunPlanView } from '../plan/runPlanView';
@@ -27,7 +28,9 @@ export function TotalsView(view: ViewProps): VNode {
       hidden={(!run && !counting && !pinned) || hidesRun(state)}
     >
       {run?.failure && <FailureView controller={controller} run={run} failure={run.failure} />}
-      {run && !failedAtOnce(run) && <RunPlanView {...view} run={run} />}
+      {run &&
+        !failedAtOnce(run) &&
+        (listsEveryKind(run) ? <KindsTotals run={run} /> : <RunPlanView {...view} run={run} />)}
       {run && !run.failure && <Details {...view} run={run} />}
       {counting && (
         <p class="cost-line quiet">

@@ -1,0 +1,36 @@
+/** What the panel draws for a list of every kind on a context. */
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { launch, noBrowser, openPanel } from '../support/browser';
+import { FORBIDDEN, serveEveryKind } from '../support/everyKind';
+
+describe.skipIf(noBrowser)('a list of every kind', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  afterAll(() => browser.close());
+
+  it('follows a search in one resource, names its gaps, and offers nothing that it lacks', async () => {
+    const panel = await openPanel(browser, {
+      prepare: (host) => serveEveryKind(host, [FORBIDDEN], []),
+    });
+    await panel.textbox('contains').fill('old-db');
+    await panel.run();
+    await panel.button('Search everything').click();
+
+    await panel.says('9 requests · 230.0 kB of metadata · 45 ms');
+    await panel.says('5 of 7 kinds were not fully searched');
+    await panel.says('Nothing found in 2 of 7 kinds');
+    expect(panel.host.called('list')[1]).toMatchObject({ query: { resource: '/registry/' } });
+    const text = await panel.page.locator('main').innerText();
+    expect(text).not.toMatch(/Watch|Next page|JSON SIZE|Why\?|Reading…|ledgers/);
+
+    await panel.button('Show all').click();
+    await panel.says('ledgers.example.com');
+    await panel.tab('Requests').click();
+    await panel.says('keeps only their totals');
+    await panel.tab('Explain').click();
+    await panel.says('Name a resource to explain it.');
+  });
+});
