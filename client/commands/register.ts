@@ -1,9 +1,8 @@
 /** The commands of `names.ts`, every one of them. */
 import { commands, window } from 'vscode';
-import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import type { Command } from '#protocol/names';
 import { showError, showWarning } from '../common/notices';
-import { reopenSnapshot } from '../common/reopenSnapshot';
+import { offerReopen } from '../common/reopenSnapshot';
 import { failureOfRequest } from '../lsp/failure';
 
 /** A handler's argument comes from keybindings and links: it may be anything. */
@@ -51,7 +50,7 @@ export async function showFailure(error: unknown, log: { show(): void }): Promis
   }
 
   if (replacedSnapshot !== undefined) {
-    if (await showError(sentence, REOPEN_SNAPSHOT)) await reopenSnapshot(replacedSnapshot);
+    await offerReopen(sentence, replacedSnapshot);
     return;
   }
 

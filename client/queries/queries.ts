@@ -6,6 +6,7 @@ import type { RunInFile } from '#protocol/queries/queryToExplain';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
 import { showError, showProgress, showWarning } from '../common/notices';
+import { offerReopen } from '../common/reopenSnapshot';
 import { copyToClipboard } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import type { Connections } from '../connections/connections';
@@ -61,7 +62,8 @@ export class Queries {
       documents,
       marks,
       panel,
-      tell: (sentence) => void showError(sentence),
+      tell: ({ sentence, replacedSnapshot }) =>
+        void (replacedSnapshot ? offerReopen(sentence, replacedSnapshot) : showError(sentence)),
       warn: (text) => void showWarning(text),
       progress: (title, work) => showProgress(`etcd LIST: ${title}`, work),
       access: editorAccess(status),

@@ -21,7 +21,7 @@ import {
 import type { ResultDocuments, ResultPage } from './resultDocuments';
 import type { RunMarks } from './runMarks';
 import { runWarnings } from './runWarnings';
-import { Sheet, type SheetParts } from './sheet';
+import { Sheet, type RunFailure, type SheetParts } from './sheet';
 
 export interface RunnerParts extends Pick<SheetParts, 'now'> {
   readonly access: EditorAccess;
@@ -35,7 +35,7 @@ export interface RunnerParts extends Pick<SheetParts, 'now'> {
   /** Shows that something runs, with a way to stop it. */
   readonly progress: (title: string, work: (shown: Shown) => Promise<void>) => PromiseLike<void>;
   /** Notifies of what failed. */
-  readonly tell: (sentence: string) => void;
+  readonly tell: (failure: RunFailure) => void;
   /** Notifies of why the panel's rows may not be those that the query means. */
   readonly warn: (text: string) => void;
   readonly makeSource: () => AbstractCancellationTokenSource;

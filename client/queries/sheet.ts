@@ -56,10 +56,12 @@ const OWN_CODES: readonly FailureCode[] = [
 ];
 
 /** Whether a failure concerns only its query. A server that times out or throttles needs no more lists. */
-function failsAlone({ status, code, mustConnectAgain }: Failure): boolean {
-  if (mustConnectAgain) return false;
+function failsAlone({ status, code, mustConnectAgain, replacedSnapshot }: Failure): boolean {
+  if (mustConnectAgain || replacedSnapshot) return false;
   return status === undefined ? OWN_CODES.includes(code) : OWN_STATUSES.includes(status);
 }
+
+export type RunFailure = Pick<Failure, 'sentence' | 'replacedSnapshot'>;
 
 type StepOutcome = ContinuedOutcome | 'endsRun';
 
@@ -72,7 +74,7 @@ export class Sheet {
   /** A sentence about the queries that were not run; empty for none. */
   private rest = '';
   /** The failure that ended the run. */
-  private failure: { readonly index: number; readonly sentence: string } | undefined;
+  private failure: (RunFailure & { readonly index: number }) | undefined;
 
   constructor(private readonly parts: SheetParts) {}
 
@@ -196,7 +198,7 @@ export class Sheet {
     const isConnected = isStillOpen(handle, access.facts().status);
     if (isWholeFile && isConnected && failsAlone(failure)) return run;
 
-    this.failure = { index, sentence: failure.sentence };
+    this.failure = { ...failure, index };
     return 'endsRun';
   }
 
@@ -213,12 +215,12 @@ export class Sheet {
   }
 
   /** The error that ended the run and the queries skipped after it, if any. */
-  get failed(): string | undefined {
+  get failed(): RunFailure | undefined {
     if (this.failure === undefined) return undefined;
 
     const { index, sentence } = this.failure;
     const said = `${headOf(this.parts.file, index)}: ${sentence}`;
-    return this.rest === '' ? said : `${said} ${this.rest}`;
+    return { ...this.failure, sentence: this.rest === '' ? said : `${said} ${this.rest}` };
   }
 
   /** The queries from `index` on were not run: this stands below the last that was. */

@@ -4,7 +4,7 @@ import { LastRuns } from '#client/queries/lastRuns';
 import { Lists } from '#client/queries/lists';
 import { NamedContexts } from '#client/queries/namedContexts';
 import type { EditorQueryFile } from '#client/queries/place';
-import { QueryRunner } from '#client/queries/runner';
+import { QueryRunner, type RunnerParts } from '#client/queries/runner';
 import { MAX_ROWS } from '#client/queries/resultText';
 import type { Shown } from '#client/common/notices';
 import { seededRandom } from '#common/collections/seededRandom';
@@ -41,7 +41,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
   const given: GivenQuery[] = [];
   const bar = new FakeSource();
   const warn = vi.fn<(text: string) => void>();
-  const tell = vi.fn<(sentence: string) => void>();
+  const tell = vi.fn<RunnerParts['tell']>();
   const marks = { clear: vi.fn(), mark: vi.fn() };
   const progress = vi.fn((_: string, work: (shown: Shown) => Promise<void>) =>
     work({ token: bar.token, report: () => undefined }),
@@ -436,7 +436,7 @@ describe('all queries of a file', () => {
     });
     await runner.all(fileOf(request(), request(), request()));
     expect(server.lists).toHaveLength(2);
-    expect(tell.mock.calls[0]?.[0]).toContain('Query 2: The connection changed');
+    expect(tell.mock.calls[0]?.[0].sentence).toContain('Query 2: The connection changed');
     expect(pages[0]?.at(-1)).not.toContain('staging');
   });
 
@@ -501,7 +501,15 @@ describe('all queries of a file', () => {
     const failure = { code: 'etcd', status: 403, sentence: 'No.' } as const;
     const { runner, tell } = setup(() => done({ failure }));
     await runner.beside({ file, index: 0 });
-    expect(tell.mock.calls).toEqual([['first: No.']]);
+    expect(tell.mock.calls).toMatchObject([[{ sentence: 'first: No.' }]]);
+  });
+
+  it('end at a replaced snapshot, and name its file for the button', async () => {
+    const failure = { code: 'badRequest', sentence: 'No.', replacedSnapshot: '/a.db' } as const;
+    const { runner, server, tell } = setup(() => done({ failure }));
+    await runner.all(fileOf(request(), request()));
+    expect(server.lists).toHaveLength(1);
+    expect(tell.mock.calls).toMatchObject([[{ replacedSnapshot: '/a.db' }]]);
   });
 
   it('do not run if they need the token of a failed query', async () => {
@@ -582,8 +590,8 @@ describe('all queries of a file', () => {
       index === 1 ? { ...each, label: 'prefix' } : each,
     );
     await runner.all({ ...written, queries });
-    expect(tell.mock.calls).toEqual([
-      ['first: No. The 2 queries after it were not run, starting with prefix.'],
+    expect(tell.mock.calls).toMatchObject([
+      [{ sentence: 'first: No. The 2 queries after it were not run, starting with prefix.' }],
     ]);
     expect(pages[0]?.at(-1)).toMatch(
       /No\.\n[^]*\nThe 2 queries after it were not run, starting with prefix\.\n$/,
