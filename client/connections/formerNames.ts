@@ -5,15 +5,14 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
-import { valueIfValid, type TypeOf } from '#protocol/messages/schema';
+import { valueIfValid } from '#protocol/messages/schema';
+import { presentName, Renames } from '#protocol/connections/renames';
 import type { SourceId } from '#protocol/connections/sources';
 import type { HistoryEntry } from '#protocol/model';
 import type { ConnectionSetting } from '#protocol/settings';
 import type { Memory } from '../common/memory';
 
 const KEY = 'etcdList.formerNames';
-/** The former name, the next one and the time, oldest first. Earlier versions stored no time. */
-const Renames = v.array(v.tuple([v.string(), v.string(), v.optional(v.number())]));
 
 const SEEN_KEY = 'etcdList.seenNames';
 /** Each name that the settings have had, and the hash of its last address. */
@@ -46,19 +45,8 @@ export class FormerNames {
   resolve({ namedAt, ...source }: SourceId): SourceId {
     if (source.kind !== 'etcd') return source;
 
-    const isTaken = (): boolean => this.connections().some(({ name }) => name === source.id);
-    let { id } = source;
-    let since = namedAt;
-    for (const [former, next, at] of this.read()) {
-      if (former !== id) continue;
-
-      // A rename without a time leads straight to the last name.
-      const isOfSource =
-        at !== undefined && since !== undefined ? at > since : id === source.id && !isTaken();
-      if (isOfSource) [id, since] = [next, at ?? 0];
-    }
-
-    return { ...source, id };
+    const isFree = !this.connections().some(({ name }) => name === source.id);
+    return { ...source, id: presentName(this.read(), source.id, namedAt, isFree) };
   }
 
   /** A past run, under the name that its connection has now. */
@@ -126,7 +114,7 @@ export class FormerNames {
     if (!isDeepStrictEqual(this.memory.get(key) ?? [], list)) void this.memory.update(key, list);
   }
 
-  private read(): TypeOf<typeof Renames> {
+  read(): Renames {
     return valueIfValid(Renames, this.memory.get(KEY)) ?? [];
   }
 

@@ -132,6 +132,7 @@ export class Bridge {
       lsp.resourcesSoFar.on((soFar) => this.page?.notify('resourcesSoFar', soFar)),
       lsp.watchCachesChanged.on((caches) => this.page?.notify('watchCaches', caches)),
       connections.changed.on((sources) => {
+        this.page?.notify('renames', connections.formerNames.read());
         this.page?.notify('connections', sources);
         this.refreshHistory();
       }),
@@ -313,6 +314,7 @@ export class Bridge {
       status: status.status,
       trusted: status.current.trusted,
       connections: connections.sources(),
+      renames: connections.formerNames.read(),
       history: this.history.entries(),
       interrupted,
       watchCaches: lsp.watchCaches,

@@ -80,7 +80,13 @@ function promised(difference: string, shown: string[], range: string[], query: L
 async function openPanel(client: Client, status: ConnectionStatus) {
   const store = new Store(initialState());
   const copied: string[] = [];
-  const nothingKept = { connections: [], history: [], watchCaches: [], columnChoices: {} };
+  const nothingKept = {
+    connections: [],
+    renames: [],
+    history: [],
+    watchCaches: [],
+    columnChoices: {},
+  };
   const handlers: Partial<PanelHandlers> = {
     ready: () => Promise.resolve({ status, trusted: true, interrupted: false, ...nothingKept }),
     check: (query) => client.request('etcdList/check', query),

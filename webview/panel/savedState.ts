@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { queryMembers } from '#protocol/model';
 import {
   flag,
+  number,
   oneOf,
   record,
   recordOr,
@@ -26,6 +27,7 @@ const SavedState = record({
   run: v.fallback(v.optional(SavedRun), undefined),
   pinned: v.fallback(v.optional(SavedRun), undefined),
   isPinAutomatic: v.fallback(v.optional(flag), undefined),
+  namedAt: v.fallback(v.optional(number), undefined),
 });
 export type SavedState = TypeOf<typeof SavedState>;
 
@@ -38,13 +40,22 @@ export function readSaved(api: VsCodeApi): SavedState | undefined {
 export const maxSavedText = 100_000;
 
 export function savedState(state: PanelState): SavedState {
-  const { query, tab, token, detailsOpen: details, isPinAutomatic } = state;
+  const { query, tab, token, detailsOpen: details, isPinAutomatic, namedAt } = state;
   const origin = token.origin && { tokenOrigin: token.origin };
   const runs = {
     run: savedRun(state.run, state.view),
     pinned: savedRun(state.pinned?.run ?? null),
   };
-  return { query, tab, tokenText: cut(token.text), ...origin, details, ...runs, isPinAutomatic };
+  return {
+    query,
+    tab,
+    tokenText: cut(token.text),
+    ...origin,
+    details,
+    ...runs,
+    isPinAutomatic,
+    namedAt,
+  };
 }
 
 /** The parts of the state that `savedState` depends on. */

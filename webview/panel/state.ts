@@ -30,7 +30,7 @@ import {
   type Continuation,
   type Run,
 } from './run/run';
-import { afterRename } from './run/afterRename';
+import { afterRename, followRenames } from './run/afterRename';
 import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
 import { restoredRuns, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
@@ -44,6 +44,7 @@ export type Message =
   | { readonly type: 'started'; readonly start: PanelStart }
   | { readonly type: 'status'; readonly status: ConnectionStatus }
   | { readonly type: 'connections'; readonly connections: readonly SourceChoice[] }
+  | { readonly type: 'renames'; readonly renames: PanelStart['renames'] }
   | { readonly type: 'intended'; readonly intended: IntendedSource | null }
   | { readonly type: 'history'; readonly history: readonly HistoryEntry[] }
   | { readonly type: 'trusted'; readonly trusted: boolean }
@@ -96,6 +97,7 @@ export function initialState(saved?: SavedState): PanelState {
     trusted: true,
     status: { state: 'disconnected' },
     connections: [],
+    namedAt: saved?.namedAt ?? 0,
     // After a reload nothing is connected, so offer the source of the restored run.
     intended: saved?.run ? { ...intendedByEntry(saved.run.entry, []), isShown: true } : null,
     history: [],
@@ -144,6 +146,7 @@ type HostMessage = Extract<
       | 'started'
       | 'status'
       | 'connections'
+      | 'renames'
       | 'history'
       | 'trusted'
       | 'resources'
@@ -231,6 +234,8 @@ function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMe
       return afterStatus(state, message.status);
     case 'connections':
       return { ...state, ...withConnection(state, { ...state, ...message }) };
+    case 'renames':
+      return followRenames(state, message.renames);
     case 'columnChoice':
       return { ...state, columnChoices: withChoice(state.columnChoices, message) };
     case 'counting':
@@ -271,8 +276,9 @@ const interrupted: Failure = {
   sentence: 'The panel was reloaded, which stopped the list. Its requests are in History.',
 };
 
-function afterStart(state: PanelState, given: PanelStart): PanelState {
-  const { interrupted: isCut, keptQuery, ...start } = given;
+function afterStart(restored: PanelState, given: PanelStart): PanelState {
+  const { interrupted: isCut, keptQuery, renames, ...start } = given;
+  const state = followRenames(restored, renames);
   const query = queryAtStart(state.query, keptQuery, start.status);
   const trouble = isCut ? interrupted : null;
   const intended = afterChoice(state.intended, start.status);

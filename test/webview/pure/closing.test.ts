@@ -44,6 +44,7 @@ const listeners = {
   runQuery: ignore,
   showPast: ignore,
   connections: ignore,
+  renames: ignore,
   serverGone: ignore,
   trusted: ignore,
   watchCaches: ignore,

@@ -66,6 +66,7 @@ export const etcdChoice = (name: string): SourceChoice => ({
 export const start = (status: ConnectionStatus = connected()): PanelStart => ({
   status,
   connections: [etcdChoice('prod'), etcdChoice('staging')],
+  renames: [],
   history: [],
   trusted: true,
   interrupted: false,

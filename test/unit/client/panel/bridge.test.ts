@@ -71,6 +71,7 @@ describe('Bridge', () => {
       status: { state: 'disconnected' },
       trusted: true,
       connections: [prod],
+      renames: [],
       history: [],
       interrupted: false,
       watchCaches: [],
@@ -408,6 +409,7 @@ it('sends the page the runs of a renamed etcd under its new name', async () => {
   await expect
     .poll(() => named('history').at(-1))
     .toMatchObject([{ connection: 'prod', source: { kind: 'etcd', id: 'prod' } }]);
+  expect(named('renames').at(-1)).toEqual([['old', 'prod', 2]]);
 });
 
 it('sends the page the whole list that it is to repeat', async () => {

@@ -82,6 +82,7 @@ const notifications: readonly (keyof PanelNotifications)[] = [
   'runQuery',
   'showPast',
   'connections',
+  'renames',
   'serverGone',
   'trusted',
 ];

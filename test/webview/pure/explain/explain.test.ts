@@ -46,6 +46,7 @@ async function started(
     runQuery: nothing,
     showPast: nothing,
     connections: nothing,
+    renames: nothing,
     serverGone: nothing,
     trusted: nothing,
     shown: nothing,

@@ -1,6 +1,7 @@
 /** What becomes of the shown run when the connection changes. */
 import { expect, it, vi } from 'vitest';
 import type { PanelClient } from '#protocol/messages/panelRpc';
+import type { Renames } from '#protocol/connections/renames';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
@@ -60,21 +61,59 @@ it.each<[string, ConnectionStatus, number]>([
   },
 );
 
-it('gives the runs of a renamed etcd its new name, but not a pin of another source', () => {
-  const run: Message[] = [
-    { type: 'run', query: emptyQuery, ...start },
-    { type: 'done', listId: 'l', done: data.done() },
-  ];
-  const pin: Message = { type: 'pin', isOn: true };
-  const onEtcd = after(listed, pin, status(data.connected('one')), ...run);
+const pin: Message = { type: 'pin', isOn: true };
+const onEtcd = after(
+  listed,
+  pin,
+  status(data.connected('one')),
+  { type: 'run', query: emptyQuery, ...start },
+  { type: 'done', listId: 'l', done: data.done() },
+);
+const renames = (...all: Renames): Message => ({ type: 'renames', renames: all });
+const reloaded = (state: PanelState, open: ConnectionStatus, ...all: Renames): PanelState =>
+  after(initialState(savedState(state)), {
+    type: 'started',
+    start: { ...data.start(open), renames: all },
+  });
+const CLOSED = { state: 'disconnected' } as const;
 
+it('gives the runs of a renamed etcd its new name, but not a pin of another source', () => {
   // Names of the same length have the same connection number.
   const two = data.connected('two');
-  const rename = status(two);
+  const rename = [renames(['one', 'two', 5], ['prod', 'three', 5]), status(two)];
   const source = { kind: 'etcd', id: 'two' };
   const renamed = { connection: 'two', source, cluster: clusterKey(two) };
-  expect(after(onEtcd, pin, rename)).toMatchObject({ run: renamed, pinned: { run: renamed } });
-  expect(after(onEtcd, rename).pinned?.run.connection).toBe('prod');
+  expect(after(onEtcd, pin, ...rename)).toMatchObject({ run: renamed, pinned: { run: renamed } });
+  expect(after(onEtcd, ...rename).pinned?.run.connection).toBe('prod');
+});
+
+it('keeps a restored run on its etcd if another one takes the name', () => {
+  const rename: Renames[number] = ['one', 'two', 5];
+  const pinned = after(onEtcd, pin);
+  const source = { kind: 'etcd', id: 'two' };
+  const renamedBefore = reloaded(pinned, CLOSED, rename);
+  const renamedAfter = after(reloaded(pinned, CLOSED), renames(rename));
+  for (const state of [renamedBefore, renamedAfter]) {
+    expect(state).toMatchObject({
+      run: { source, connection: 'two' },
+      pinned: { run: { source } },
+      intended: { source, name: 'two' },
+    });
+    expect(after(state, status(data.connected('one'))).run).toBeNull();
+    expect(after(state, status(data.connected('two'))).run).not.toBeNull();
+  }
+
+  expect(reloaded(pinned, data.connected('one'), rename).run).toBeNull();
+});
+
+it('follows each rename once, also over a reload', () => {
+  const swap: Renames = [
+    ['one', 'two', 5],
+    ['two', 'one', 5],
+  ];
+  const swapped = after(onEtcd, status(CLOSED), renames(...swap));
+  expect(after(swapped, renames(...swap)).run).toBe(swapped.run);
+  expect(reloaded(swapped, CLOSED, ...swap).run?.connection).toBe('two');
 });
 
 it('keeps the pinned run after a switch', () => {

@@ -487,6 +487,7 @@ describe('the state', () => {
       'run',
       'pinned',
       'isPinAutomatic',
+      'namedAt',
     ]);
     expect(initialState(saved)).toMatchObject({ tab: 'token', run: null });
   });
