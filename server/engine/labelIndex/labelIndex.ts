@@ -32,6 +32,8 @@ export interface Coverage {
 /** The resource and namespace of the indexed objects. */
 export interface IndexedResource {
   readonly noun: ResourceNoun;
+  /** Only of a custom resource, such as `backups.velero.io`. */
+  readonly fullName?: string | undefined;
   /** Undefined for all namespaces, and for a cluster-scoped resource. */
   readonly namespace: string | undefined;
   readonly namespaced: boolean;

@@ -22,6 +22,7 @@ export function indexedResource(
   const { groupResource, namespaced, fieldTransform } = target;
   return {
     noun: resourceNoun(kindOf(target), groupResource.resource),
+    fullName: target.objectKind === undefined ? undefined : target.name,
     namespace: namespace === '' ? undefined : namespace,
     namespaced,
     // An API server's sample has only metadata, so other fields get no counts.

@@ -70,10 +70,14 @@ export function matchText(count: number, index: LabelIndex): string {
 export function exactText(count: number, index: LabelIndex): string {
   const { total } = index.coverage;
   const place = placeText(index);
-  if (total === 0) return `nothing: there are no ${index.resource.noun.plural}${place}`;
+  if (total === 0) return `nothing: there are no ${missingObjects(index)}${place}`;
   if (count === total && total > 1) return `all ${totalText(index)}${place}`;
   return `${count === 0 ? 'none' : thousands(count)} of ${totalText(index)}${place}`;
 }
+
+/** Names the objects of an empty index. A custom resource gets its group, since another CRD may have the same kind. */
+export const missingObjects = ({ resource }: LabelIndex): string =>
+  resource.fullName ?? resource.noun.plural;
 
 export function placeText({ resource: { namespace, namespaced } }: LabelIndex): string {
   if (!namespaced) return '';

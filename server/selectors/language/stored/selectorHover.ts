@@ -22,6 +22,7 @@ import {
   inlayText,
   isCountKnown,
   matchText,
+  missingObjects,
   placeText,
   shortShare,
 } from './countText';
@@ -53,7 +54,7 @@ function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined
   switch (meaning) {
     case 'all':
       return index.coverage.total === 0
-        ? `Empty: selects all ${index.resource.noun.plural}, but there are none${placeText(index)}`
+        ? `Empty: selects all ${missingObjects(index)}, but there are none${placeText(index)}`
         : `Empty: ${exactText(index.coverage.total, index)}`;
     case 'none':
       return 'Empty: selects nothing';

@@ -30,7 +30,7 @@ describe('the inlay hint of a requirement', () => {
   it('counts what the requirement alone matches', () => {
     expect(hint(['app', '=', ['nginx']])).toBe('(12 Pods)');
     expect(hint(['app', '!=', ['nginx']])).toBe('(8 Pods)');
-    expect(hint(['app', 'exists'], indexOf(objects, {}, { namespace: undefined as never }))).toBe(
+    expect(hint(['app', 'exists'], indexOf(objects, {}, { namespace: undefined }))).toBe(
       '(15 Pods)',
     );
   });
@@ -62,14 +62,11 @@ describe('the inlay hint of a requirement', () => {
 describe('the code lens of a selector', () => {
   it('shows exact counts and the namespace when every object was read', () => {
     expect(selectorLensTitle(nginx, index)).toBe('12 of 20 Pods in web');
-    expect(selectorLensTitle(nginx, indexOf(objects, {}, { namespace: undefined as never }))).toBe(
+    expect(selectorLensTitle(nginx, indexOf(objects, {}, { namespace: undefined }))).toBe(
       '12 of 20 Pods in all namespaces',
     );
     expect(
-      selectorLensTitle(
-        nginx,
-        indexOf(objects, {}, { namespace: undefined as never, namespaced: false }),
-      ),
+      selectorLensTitle(nginx, indexOf(objects, {}, { namespace: undefined, namespaced: false })),
     ).toBe('12 of 20 Pods');
     expect(
       selectorLensTitle(
@@ -99,6 +96,14 @@ describe('the code lens of a selector', () => {
     expect(selectorLensTitle({ ...nginx, alternatives: undefined }, index)).toBeUndefined();
     const unknown = { ...nginx, alternatives: [{ labels: '', fields: 'spec.nope=x' }] };
     expect(selectorLensTitle(unknown, index)).toBeUndefined();
+  });
+
+  it('names the group of a custom resource without objects, since another may have that kind', () => {
+    const none = indexOf([], {}, { fullName: 'pods.a.example' });
+    expect(selectorLensTitle(nginx, none)).toBe('Nothing: there are no pods.a.example in web');
+    expect(selectorLensTitle(site('', [], { emptyMeaning: 'all' }), none)).toBe(
+      'Empty: selects all pods.a.example, but there are none in web',
+    );
   });
 
   it('says what an empty selector means in its field', () => {
@@ -158,6 +163,8 @@ describe('a hover', () => {
     expect(read(selectorHover(nginx, indexOf([])))).toMatch(
       /^Selects nothing: there are no Pods in web\. It would select by:\n/,
     );
+    const custom = indexOf([], {}, { fullName: 'pods.a.example' });
+    expect(read(selectorHover(nginx, custom))).toContain('there are no pods.a.example in web');
   });
 
   it('says how a sample was taken', () => {

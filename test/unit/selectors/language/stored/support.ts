@@ -22,7 +22,7 @@ export interface Given {
 export function indexOf(
   objects: readonly Given[],
   coverage: Partial<Coverage> = {},
-  resource: Partial<typeof pods> = {},
+  resource: Partial<LabelIndex['resource']> = {},
 ): LabelIndex {
   const builder = new LabelIndexBuilder();
   for (const { labels = {}, fields = {} } of objects) {
