@@ -16,6 +16,14 @@ beforeAll(async () => {
     const data = { note: 'x'.repeat(i < 125 ? 1 : MB / 4) };
     put(etcd.store, 'configmaps', { ...object('v1 ConfigMap', `c${i}`), data });
   }
+
+  // Near the largest size, and with a history that invites more reads.
+  for (let i = 100; i < 185; i++) {
+    for (let write = 0; write < (i < 180 ? 1 : 10); write++) {
+      const note = String(write).repeat(i < 125 ? 1 : MB);
+      put(etcd.store, 'services', { ...object('v1 Service', `s${i}`), note });
+    }
+  }
 });
 afterAll(() => etcd.stop());
 
@@ -47,6 +55,7 @@ it.each<[string, 'run_list' | 'usage', object, RegExp, number]>([
     50,
   ],
   ['samples a large resource', 'usage', {}, /configmaps/, 50],
+  ['counts the sample and the history too', 'usage', { resource: 'services' }, /services/, 50],
 ])('%s (%s)', async (_, name, input, expected, mostMb) => {
   const { shown, mb } = await call(name, input);
   expect(shown).toMatch(expected);

@@ -12,7 +12,7 @@ const BORROWED_OBJECTS = 2;
  * We allow for one this large, or as far above its group as any object that was read.
  */
 const MISSED_TIMES_MEAN = 10;
-const MAX_OBJECT_BYTES = 1.5 * 1024 * 1024;
+export const MAX_OBJECT_BYTES = 1.5 * 1024 * 1024;
 
 export interface SampledSize extends Usage {
   readonly namespaces: readonly NamespaceUsage[];

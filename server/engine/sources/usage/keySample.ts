@@ -20,6 +20,8 @@ export interface KeySampleBudget {
   readonly sampleObjects: number;
   /** `MIN_OBJECTS` are read even if they take more. */
   readonly sampleBytes: number;
+  /** The sample ends before objects as large as its largest would exceed this, even with fewer than `MIN_OBJECTS`. */
+  readonly maxSampleBytes?: number;
 }
 
 export interface SampledGroup {
@@ -92,9 +94,9 @@ export class KeySample {
   async read(
     get: (key: Uint8Array, bytes?: number) => Promise<KeyValue | undefined>,
   ): Promise<SampledGroup[]> {
-    const { sampleObjects, sampleBytes } = this.budget;
+    const { sampleObjects, sampleBytes, maxSampleBytes = Infinity } = this.budget;
     this.endRun();
-    let [requests, bytes] = [0, 0];
+    let [requests, bytes, largestBytes] = [0, 0, 1];
     const readOne = async ({ group, key }: Draw): Promise<void> => {
       const kv = await get(key, group.values[0]?.value.length);
       if (kv === undefined) return;
@@ -102,6 +104,7 @@ export class KeySample {
       group.values.push(kv);
       group.bytes += keySizeOf(kv);
       bytes += keySizeOf(kv);
+      largestBytes = Math.max(largestBytes, keySizeOf(kv));
     };
 
     while (requests < sampleObjects && (bytes < sampleBytes || requests < MIN_OBJECTS)) {
@@ -112,8 +115,9 @@ export class KeySample {
       // The next objects may be much larger, so a round plans for a quarter of the bytes left.
       const fitting = (sampleBytes - bytes) / (4 * Math.max(1, meanBytes));
       const reads = Math.max(MIN_READS, Math.min(MAX_SIDE_BY_SIDE, requests, fitting));
+      const affordable = Math.floor((maxSampleBytes - bytes) / largestBytes);
       const draws = this.draw(
-        Math.min(reads, sampleObjects - requests),
+        Math.min(reads, sampleObjects - requests, affordable),
         meanBytes,
         explores && requests > 0,
       );

@@ -36,7 +36,7 @@ export interface UsageOptions {
   readonly root: string;
   readonly signal: AbortSignal;
   readonly isExact: boolean;
-  /** The most to read unasked, in place of `MAX_USUAL_BYTES`. */
+  /** A bound for all that the report of one resource reads. */
   readonly maxBytes?: number | undefined;
   /** Called with the resource that is measured, the keys read of it, and the bytes read in all. */
   readonly onProgress: (resource: string, keys: number, readBytes: number) => void;

@@ -8,18 +8,29 @@ export const USUAL: ReadBudget = { wholeBytes: 64 * MB, sampleObjects: 1000, sam
 export const MAX_USUAL_BYTES = 256 * MB;
 export const SPARING: ReadBudget = { wholeBytes: 4 * MB, sampleObjects: 200, sampleBytes: 2 * MB };
 
-/** How much of the next resource to read, after `readBytes` in all. Undefined means every value. */
+/**
+ * How much of the next resource to read, after `readBytes` in all. Undefined means every value.
+ * `maxBytes` is a bound for the whole report.
+ */
 export function chooseBudget(
   databases: readonly DatabaseUsage[],
   readBytes: number,
-  maxBytes = MAX_USUAL_BYTES,
+  maxBytes?: number,
 ): ReadBudget | undefined {
   // Only a snapshot has `oldBytes`. Reading a file costs no server anything.
   if (databases.some(({ oldBytes }) => oldBytes !== undefined)) return undefined;
 
-  const isSmall = databases.some(({ inUseBytes }) => inUseBytes > 0 && inUseBytes <= maxBytes);
-  const left = maxBytes - readBytes;
+  const total = maxBytes ?? MAX_USUAL_BYTES;
+  const isSmall = databases.some(({ inUseBytes }) => inUseBytes > 0 && inUseBytes <= total);
+  const left = total - readBytes;
   if (isSmall && left >= 0) return undefined;
+  if (maxBytes !== undefined) return boundedBudget(left);
   if (left < USUAL.sampleBytes) return SPARING;
   return { ...USUAL, wholeBytes: Math.min(USUAL.wholeBytes, left) };
+}
+
+/** A third each is for pages, for the sample, and for the history and its writers. */
+function boundedBudget(bytes: number): ReadBudget {
+  const third = Math.max(SPARING.wholeBytes, bytes / 3);
+  return { ...USUAL, wholeBytes: third, sampleBytes: third / 2, maxSampleBytes: third };
 }
