@@ -80,6 +80,9 @@ export function isMissed(deletion: EarlierDeletion): boolean {
   return ['PersistentVolumeClaim', ...WORKLOADS, 'CronJob'].includes(kind);
 }
 
+export const existsAt = (deletion: EarlierDeletion, revision: number): boolean =>
+  deletion.createRevision <= revision && revision <= deletion.revision;
+
 /** Whether a new object of this name lacks the old one's data, even if its content is the same. */
 export const holdsData = (object: ObjectName): boolean =>
   ['PersistentVolumeClaim', 'Namespace'].includes(builtInKindOf(object) ?? '');

@@ -1,8 +1,9 @@
 /** The part of the account that says what may be wrong with the file. */
 import { qualifiedName } from '#common/cluster/groupResource';
-import type { ObjectName, OtherDeletions, RivalVolume, TakenDisk } from '../found';
+import { counted } from '#common/text/numbers';
+import type { EarlierDeletion, ObjectName, OtherDeletions, RivalVolume, TakenDisk } from '../found';
 import type { Recovery } from '../recover';
-import { builtInKindOf, isMissed } from '../verdict';
+import { builtInKindOf, existsAt, isMissed } from '../verdict';
 import { labelled, MAX_NAMED, recoverIntoNewFile, volumeNamed } from './wording';
 import type { AccountOptions, Item, ListObjects } from './wording';
 
@@ -76,26 +77,62 @@ function describeOthers(
   return items;
 }
 
-/** Commands that recover other deleted objects: one each for a few, or else one for the namespace before the loss. */
+/** Commands that recover other deleted objects: one each for a few, or else one for each batch. */
 function printCommands(objects: OtherDeletions['objects'], options: AccountOptions): Item[] {
-  const oldest = objects.findLast(({ isNeeded }) => isNeeded) ?? objects.at(-1);
-  if (oldest === undefined) return [];
+  if (objects.length === 0) return [];
 
-  const { namespace } = oldest;
-  const print = (revision: number, object?: ObjectName): Item => {
-    const resource = object && qualifiedName(object);
-    const name = object?.name;
-
-    // Without the flag, the file of a Secret would be empty.
-    const hasSecrets = options.hasSecrets || (object ? [object] : objects).some(isSecret);
-    return recoverIntoNewFile({ resource, name, namespace }, revision, { ...options, hasSecrets });
-  };
-
-  const commands =
+  const batches =
     objects.length > MAX_NAMED
-      ? [print(oldest.revision)]
-      : objects.map((each) => print(each.revision, each));
-  return ['To get them back, print them and follow each summary:', ...commands];
+      ? splitIntoBatches(objects)
+      : objects.map((leader) => ({ leader, members: [leader] }));
+  const shown = options.verbose ? batches : batches.slice(0, MAX_NAMED);
+  const rest = batches.slice(shown.length).flatMap(({ members }) => members);
+  return [
+    'To get them back, print them and follow each summary:',
+    ...shown.map((batch) => printBatch(batch, options)),
+    rest.length > 0
+      ? `These commands leave out ${counted(rest.length, 'object')}. ${options.nameAll ?? ''}`.trim()
+      : '',
+  ];
+}
+
+/** Deleted objects that one command prints. */
+interface Batch {
+  /** Its last revision is the command's. */
+  readonly leader: EarlierDeletion;
+  readonly members: readonly EarlierDeletion[];
+}
+
+/** The resource that a command must name to print many such objects. A whole namespace lacks custom resources. */
+const resourceToName = (object: ObjectName): string | undefined =>
+  builtInKindOf(object) === undefined ? qualifiedName(object) : undefined;
+
+/** Groups objects that existed at one revision, beginning before the loss of the needed ones. */
+function splitIntoBatches(objects: OtherDeletions['objects']): Batch[] {
+  const batches: Batch[] = [];
+  let rest = objects;
+  for (;;) {
+    const leader = rest.findLast(({ isNeeded }) => isNeeded) ?? rest.at(-1);
+    if (leader === undefined) return batches;
+
+    const isMember = (each: EarlierDeletion): boolean =>
+      each === leader ||
+      (existsAt(each, leader.revision) && resourceToName(each) === resourceToName(leader));
+    batches.push({ leader, members: rest.filter(isMember) });
+    rest = rest.filter((each) => !isMember(each));
+  }
+}
+
+function printBatch({ leader, members }: Batch, options: AccountOptions): Item {
+  const { namespace, name, revision } = leader;
+  const subject =
+    members.length > 1
+      ? { resource: resourceToName(leader) }
+      : { resource: qualifiedName(leader), name };
+
+  // Without the flag, the file of a Secret would be empty.
+  const hasSecrets = options.hasSecrets || members.some(isSecret);
+  return recoverIntoNewFile({ ...subject, namespace }, revision, { ...options, hasSecrets });
 }
 
 const isSecret = (object: ObjectName): boolean => builtInKindOf(object) === 'Secret';

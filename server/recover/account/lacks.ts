@@ -7,7 +7,7 @@ import { mayReplay, unsearchedText, type Unsearched } from '#protocol/reports/hi
 import type { EarlierDeletion, Gap } from '../found';
 import type { Reason } from '../manifests/model';
 import type { Recovery } from '../recover';
-import { isBackupFromBefore, isMissed } from '../verdict';
+import { builtInKindOf, existsAt, isBackupFromBefore, isMissed } from '../verdict';
 import { labelled, MAX_NAMED, recoverIntoNewFile } from './wording';
 import type { AccountOptions, Item, ListObjects } from './wording';
 
@@ -105,17 +105,29 @@ function earlierDeletions(
   { search }: Recovery,
   options: AccountOptions,
   list: ListObjects,
-): string[] {
+): Item[] {
   const { deletedEarlier, unsearchedEarlier, lacksHistory, gaps } = search;
   const missed = deletedEarlier.filter(isMissed).slice(0, MAX_NAMED);
   const isNamed = (each: EarlierDeletion, index: number): boolean =>
     options.verbose || index < MAX_NAMED || missed.includes(each) || each.isReplaced;
-  const lines = deletedEarlier.filter(isNamed).map((each) => {
-    const note = each.isReplaced ? ' (an earlier object of that name)' : '';
-    return `Deleted earlier: --revision=${each.revision} includes ${list([each])}${note}`;
+
+  // A whole namespace lacks custom resources at any revision.
+  const isIncluded = (each: EarlierDeletion): boolean =>
+    search.named !== undefined || builtInKindOf(each) !== undefined;
+  const lines = deletedEarlier.filter(isNamed).flatMap((each): Item[] => {
+    const { name, namespace, revision, isReplaced } = each;
+    const subject = list([each]) + (isReplaced ? ' (an earlier object of that name)' : '');
+    if (isIncluded(each)) return [`Deleted earlier: --revision=${revision} includes ${subject}`];
+
+    const query = { resource: qualifiedName(each), name, namespace };
+    return [
+      `Deleted earlier: ${subject}. Print it by name:`,
+      recoverIntoNewFile(query, revision, options),
+    ];
   });
   const rest = deletedEarlier.filter((each, index) => !isNamed(each, index));
-  lines.push(labelled('Also deleted earlier', list(rest)), describeAdvice(deletedEarlier));
+  const advice = describeAdvice(deletedEarlier.filter(isIncluded), deletedEarlier.length);
+  lines.push(labelled('Also deleted earlier', list(rest)), advice);
   if (deletedEarlier.length > 0) {
     lines.push(
       'An earlier revision also undoes later changes, such as a new password, and lacks newer objects.',
@@ -157,15 +169,14 @@ export function adviseRevision(deletedEarlier: readonly EarlierDeletion[]): numb
   return best.revision;
 }
 
-function describeAdvice(deletions: readonly EarlierDeletion[]): string {
-  const advised = adviseRevision(deletions);
+/** `included` are those of the `total` deletions that the same command can print. */
+function describeAdvice(included: readonly EarlierDeletion[], total: number): string {
+  const advised = adviseRevision(included);
   if (advised === undefined) return '';
 
-  const { length } = deletions.filter(
-    ({ createRevision, revision }) => createRevision <= advised && advised <= revision,
-  );
-  const share = length < deletions.length ? `${thousands(length)} of the` : 'the';
-  return `To include ${share} ${counted(deletions.length, 'deleted object')}, add --revision=${advised}.`;
+  const { length } = included.filter((each) => existsAt(each, advised));
+  const share = length < total ? `${thousands(length)} of the` : 'the';
+  return `To include ${share} ${counted(total, 'deleted object')}, add --revision=${advised}.`;
 }
 
 /** Why the file must not be created, and what helps. */

@@ -28,13 +28,13 @@ async function startCluster() {
   });
   const { put } = cluster;
   await put('namespaces/shop');
-  const run = async (part: Partial<RecoveryQuery>, more = {}) => {
+  const run = async (part: Partial<RecoveryQuery>, more = {}, verbose = false) => {
     const source = await open();
     const query = { namespace: 'shop', ...part };
     const { signal } = new AbortController();
     const options = { signal, confirmed: false, clock, showSecrets: true, ...more };
     const recovery = await recover(source, query, options).finally(() => source.close());
-    const advice = { showSecrets: '', addKey: '', searchFurther: '', verbose: false };
+    const advice = { showSecrets: '', addKey: '', searchFurther: '', nameAll: 'ALL.', verbose };
     const command = (words: readonly string[]) => words.join(' ');
     const lines = accountLines(recovery, { ...advice, query, hasSecrets: true, command });
     return { ...recovery, text: lines.join('\n').replaceAll(/\s+/g, ' ') };
@@ -125,7 +125,7 @@ describe("the other deletions of a named object's namespace", () => {
     ]);
   });
 
-  it('get one command for the namespace if they are many', async () => {
+  it('get one command for the namespace if they are many, and one for what was gone by then', async () => {
     const { web, put, remove, run } = await startCluster();
     const paths = ['w', 'a', 'b', 'c'].map((name) => `secrets/shop/${name}`);
     for (const path of paths) await put(path);
@@ -133,7 +133,73 @@ describe("the other deletions of a named object's namespace", () => {
     await remove(...paths);
     expect((await run(WEB)).text.match(/recover .*?(?=-\w+\.yaml)/g)).toEqual([
       `recover -n shop --revision=${revision + 1} --show-secrets > recovered-${revision + 1}`,
+      `recover secrets w -n shop --revision=${revision} --show-secrets > recovered-${revision}`,
     ]);
+  });
+
+  /** Runs each command of a summary. Returns the commands, and the names in their files. */
+  async function follow(run: Awaited<ReturnType<typeof startCluster>>['run'], text: string) {
+    const matches = [...text.matchAll(/recover (?:(\S+) )??(?:(\w+) )?-n shop --revision=(\d+)/g)];
+    const names: string[] = [];
+    for (const [, first, second, revision = ''] of matches) {
+      const [resource, name] = [first, second].filter(Boolean);
+      const { yaml } = await run({ resource, name, revision: BigInt(revision) });
+      names.push(...(yaml.match(/(?<=^ {2}name: )lost\w+/gm) ?? []));
+    }
+
+    const commands = matches.map(([command]) => command.replace(/ --revision.*/, ''));
+    return { commands, names: [...new Set(names)].sort() };
+  }
+
+  it('get commands that print custom resources and later objects too', async () => {
+    const { web, put, remove, run } = await startCluster();
+    const widgets = ['lost1', 'lost2'].map((name) => `example.com/widgets/shop/${name}`);
+    const maps = ['lost3', 'lost4'].map((name) => `configmaps/shop/${name}`);
+    for (const path of [...widgets, ...maps]) await put(path);
+    await remove(...widgets, ...maps);
+    await put('secrets/shop/lost5');
+    await remove('secrets/shop/lost5');
+    await web();
+    const { text } = await run(WEB);
+    expect(await follow(run, text)).toEqual({
+      commands: [
+        'recover widgets.example.com -n shop',
+        'recover -n shop',
+        'recover secrets lost5 -n shop',
+      ],
+      names: ['lost1', 'lost2', 'lost3', 'lost4', 'lost5'],
+    });
+    expect(text).not.toContain('leave out');
+  });
+
+  it('get a few commands, with the count of what those leave out', async () => {
+    const { web, put, remove, run } = await startCluster();
+    for (const name of ['lost1', 'lost2', 'lost3', 'lost4']) {
+      await put(`configmaps/shop/${name}`);
+      await remove(`configmaps/shop/${name}`);
+    }
+
+    await web();
+    const { text } = await run(WEB);
+    expect((await follow(run, text)).names).toHaveLength(3);
+    expect(text).toContain('These commands leave out 1 object. ALL.');
+    expect((await follow(run, (await run(WEB, {}, true)).text)).names).toHaveLength(4);
+  });
+
+  it("of custom resources need their own command in a namespace's summary too", async () => {
+    const { put, remove, run } = await startCluster();
+    const paths = ['example.com/widgets/shop/lost1', 'configmaps/shop/a'];
+    for (const path of paths) await put(path);
+    await remove(...paths);
+    const { text } = await run({});
+    expect((await follow(run, text)).names).toEqual(['lost1']);
+    expect(text).toContain('To include 1 of the 2 deleted objects');
+    await put('example.com/widgets/shop/b');
+    const ofResource = await run({
+      resource: 'widgets',
+      revision: BigInt(await put('configmaps/shop/c')) - 1n,
+    });
+    expect(ofResource.text).toContain('To include the 1 deleted object');
   });
 
   it('need consent if etcd must replay much', async () => {
