@@ -71,7 +71,10 @@ export function gapsHeadline(record: KindsSearched): string {
 }
 
 /** Secrets lead, since users ask for them most. The other kinds of the core group follow. */
-const rankOf = (kind: string): number => (kind === 'secrets' ? 0 : kind.includes('.') ? 2 : 1);
+function rankOf(kind: string): number {
+  if (kind === 'secrets') return 0;
+  return kind.includes('.') ? 2 : 1;
+}
 
 function namesOf({ kinds, groups }: KindsGap): string[] {
   const ranked = kinds.toSorted((a, b) => rankOf(a) - rankOf(b));

@@ -75,7 +75,10 @@ export class KindReader {
     this.requests++;
 
     // A kind's first list may get 429 while the server fills its watch cache.
-    const onSend = (refusal?: Error): void => void (refusal && this.requests++);
+    const onSend = (refusal?: Error): void => {
+      if (refusal) this.requests++;
+    };
+
     for await (const piece of this.send(path, { ...options, silenceMs: SILENCE_MS, onSend })) {
       this.bytes += Buffer.byteLength(piece);
       onArrival(piece.length);

@@ -54,6 +54,7 @@ export class ReadAhead<K, P> {
     }
 
     if (first instanceof Error) throw first;
+
     for (let next = first; next.done !== true; next = await early.pages.next()) yield next.value;
   }
 

@@ -24,7 +24,7 @@ const DISCOVERY: Record<string, object> = {
 };
 
 /** May wait or throw. Gives the megabytes of the kind's one object. */
-type Answer = (kind: string, options: GetOptions) => Promise<number | void> | number | void;
+type Answer = (kind: string, options: GetOptions) => unknown;
 
 const untilAborted = ({ signal }: GetOptions): Promise<void> =>
   new Promise((_, reject) => {
@@ -49,7 +49,7 @@ function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
     mostOpen = Math.max(mostOpen, open.add(kind).size);
     try {
       await nextTurn();
-      const megabytes = (await answer(kind, options)) ?? 0;
+      const megabytes = Number((await answer(kind, options)) ?? 0);
       yield `{"kind":"AList","items":[{"metadata":{"name":"${kind}","namespace":"shop"},"note":"`;
       for (let i = 0; i < megabytes; i++) yield MB;
       yield '"}]}';
@@ -218,7 +218,7 @@ it('opens a row by its key, and says why it cannot', async () => {
 it('refuses what the kinds cannot share, in every front end', async () => {
   const { source, prepare, stop } = server();
   await expect(prepare({ resourceVersion: '5' })).rejects.toThrow('a revision of its own');
-  const watch = source.watch(await prepare(), { signal: stop.signal, afterRevision: 0n } as never);
+  const watch = source.watch(await prepare(), { signal: stop.signal, afterRevision: 0n });
   await expect(watch.next()).rejects.toThrow('to watch, name a resource');
   const scope = { resource: '/registry/', namespace: '' };
   const usage = source.measureUsage({ scope, signal: stop.signal } as never);
