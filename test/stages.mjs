@@ -1,8 +1,9 @@
 // The stages of `npm run check`, and so of `.ci/run` and the workflow. Each list is in start order:
 // first what others need, then the longest. A stage starts when its `needs` have passed, and when the stages
 // in `after` have ended, if they are in the run. Without `--all`, a stage also gets the variables of `shortened`.
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { root } from '../scripts/setup.mjs';
+import { cacheDir } from './programs/etcd/binaries.mjs';
 import { reportTo } from './support/runner/reports.mjs';
 import { v8Flags } from './support/runner/v8Flags.mjs';
 
@@ -62,6 +63,8 @@ const others = { env: { TEST_RELEASES: 'others' } };
 const quick = { TEST_SIZE: 'quick' };
 // Many containers have no IPv6, and allow no mount namespace.
 const besideKubectl = { shortened: quick, skips: ['kubectl/machine.test.ts'] };
+/** Outside the clone, so that a new clone in the same place checks only the files that differ. */
+const formatCache = join(cacheDir(), 'prettier', `${basename(root)}.json`);
 
 /** What each commit must pass. */
 export const EACH_COMMIT = [
@@ -82,13 +85,13 @@ export const EACH_COMMIT = [
   vitest('large', [], projects('large', 'large-mocked'), { shortened: quick }),
   tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
-  vitest('sweep', ['package', 'get-etcd'], projects('sweep')),
+  vitest('sweep', ['package', 'get-etcd'], projects('sweep'), { shortened: quick }),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
-  vitest('cluster', [...onKubernetes, ...clients], projects('cluster')),
+  vitest('cluster', [...onKubernetes, ...clients], projects('cluster'), { shortened: quick }),
   vitest('drill', [...onKubernetes, 'get-helm'], projects('drill')),
   vitest('costs', [...onKubernetes, 'get-control-planes'], projects('costs')),
   vitest('install', ['get-kubernetes'], projects('install'), { shortened: quick }),
-  vitest('helm', ['package', 'get-helm'], projects('helm')),
+  vitest('helm', ['package', 'get-helm'], projects('helm'), { shortened: quick }),
   vitest('kubectl', ['package', 'get-kubernetes'], projects('kubectl'), besideKubectl),
   vitest(
     'newest-node',
@@ -99,7 +102,7 @@ export const EACH_COMMIT = [
   vitest('compat', ['package'], projects('compat')),
   vitest('linux', ['package'], projects('linux')),
   stage('lint', [], ['npm', 'run', 'lint']),
-  stage('format', [], ['npm', 'run', 'fmt:check']),
+  stage('format', [], ['npm', 'run', 'fmt:check', '--', '--cache-location', formatCache]),
   stage('generated', [], node('generate/run.mjs', '--check')),
   stage('unused', ['generated'], node('test/unused.mjs')),
   stage('typing', ['package'], node('test/corpus/completion/typing.mjs')),

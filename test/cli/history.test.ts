@@ -4,11 +4,16 @@ import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { History } from '#protocol/reports/history';
 import { saveSnapshot } from '#test/backups/saveSnapshot';
-import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import {
+  etcdMissing,
+  etcdVersions,
+  sizedVersions,
+  startEtcd,
+  type EtcdVersion,
+} from '#test/etcd/etcdServer';
 import { runCommand } from '#test/processes/inProcess';
 import { seeded } from '#test/seeded';
 import { tempFolder } from '#test/tempFolder';
-import { bySize } from '#test/testSize';
 
 const MAPS = '/registry/configmaps/';
 
@@ -41,7 +46,7 @@ async function history(words: string, source: string): Promise<History> {
   return JSON.parse(stdout) as History;
 }
 
-const versions = bySize(['3.4', '3.7'] as const, etcdVersions);
+const versions = sizedVersions(etcdVersions);
 
 describe.each(versions)('etcd %s', (version) => {
   if (etcdMissing(version)) return;

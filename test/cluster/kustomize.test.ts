@@ -7,13 +7,14 @@ import { BUILD_CASES, PEER_CASES } from '#test/lint/overlayCases';
 import { type Files, type LintResult } from '#test/lint/overlayTrees';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
+import { bySize } from '#test/testSize';
 import { ApiClient } from './apiServer';
 import { kubectl } from './kubectl';
 import { KINDS, randomBuild, randomBuildWithNodes } from './randomBuilds';
 
 const cluster = inject('cluster');
 
-const BUILDS = Number(process.env.KUSTOMIZE_BUILDS ?? 40);
+const BUILDS = Number(process.env.KUSTOMIZE_BUILDS ?? bySize(20, 40));
 const MS_PER_BUILD = 15_000;
 
 async function isAccepted(api: ApiClient, text: string): Promise<boolean> {

@@ -14,6 +14,7 @@ import {
 } from '#test/lists/pagedRun';
 import { makeCertificates } from '#test/network/certificates';
 import { query, useServer } from '#test/processes/lspClient';
+import { bySize } from '#test/testSize';
 import { ApiClient, startApiServer } from './apiServer';
 import { findControlPlane } from './programs.mjs';
 
@@ -83,7 +84,7 @@ it.skipIf(inject('cluster') === undefined)(
           }
         },
       ),
-      { numRuns: 22, examples: [twoPages(''), twoPages('app')] },
+      { numRuns: bySize(10, 22), examples: [twoPages(''), twoPages('app')] },
     );
     expect([...seen].sort()).toEqual(['exact', 'unknown']);
   },

@@ -7,10 +7,11 @@ import type { WorkedOut } from '#protocol/costs/served';
 import { startEtcd } from '#test/etcd/etcdServer';
 import { startKine } from '#test/etcd/kineServer';
 import { runCommand } from '#test/processes/inProcess';
+import { bySize } from '#test/testSize';
 import { pathOf, startOwnCluster } from './ownCluster';
 
 /** `PAGES_RELEASE=1.31.4`, `PAGES_KINE=1` and `PAGES_LISTS=200` choose another run. */
-const { PAGES_RELEASE, PAGES_KINE, PAGES_LISTS = '25' } = process.env;
+const { PAGES_RELEASE, PAGES_KINE, PAGES_LISTS = bySize(12, 25) } = process.env;
 
 const NAMESPACES = ['a', 'a-b', 'b'];
 const OBJECTS = 45;

@@ -1,6 +1,6 @@
 /** A learner, which copies the data of a cluster and refuses most calls. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { etcdMissing, etcdVersions, startEtcd } from '#test/etcd/etcdServer';
+import { etcdMissing, etcdVersions, sizedVersions, startEtcd } from '#test/etcd/etcdServer';
 import { runCommand } from '#test/processes/inProcess';
 import { waitFor } from '#test/waitFor';
 import { askGateway, joinEtcd } from './etcdCluster';
@@ -8,7 +8,7 @@ import { askGateway, joinEtcd } from './etcdCluster';
 const pod = (name: string): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'web' } });
 
-describe.each(etcdVersions)('a learner of etcd %s', (version) => {
+describe.each(sizedVersions(etcdVersions))('a learner of etcd %s', (version) => {
   it.skipIf(etcdMissing(version))(
     'is skipped if there is another endpoint, and serves only serializable reads',
     async () => {

@@ -592,13 +592,19 @@ describe('"Check selectors in cluster"', () => {
   });
 
   it('only counts a large cluster until the user confirms', async () => {
-    const many = Array.from({ length: 10_001 }, (_, i) => service(`s-${i}`, { app: 'orders' }));
-    const { client, requests } = await editor([namespace('shop'), ...many]);
+    // Only the last one has a selector, since checking them all would be slow.
+    const many = Array.from({ length: 10_000 }, (_, i) => object('v1 Service', `s-${i}`));
+    const last = service('web', { app: 'orders' });
+    const { client, requests } = await editor([namespace('shop'), ...many, last]);
     expect(await client.request('etcdList/checkCluster', all)).toEqual({ toRead: 10_001 });
     expect(requests.filter(({ url }) => /limit=\d\d/.test(url ?? ''))).toEqual([]);
 
     const confirmed = await client.request('etcdList/checkCluster', { ...all, isConfirmed: true });
-    expect(confirmed).toMatchObject({ objects: 10_001 });
+    expect(confirmed).toMatchObject({ objects: 1 });
+    expect(confirmed).toHaveProperty(
+      'notes',
+      expect.arrayContaining([expect.stringContaining('Read 10,002 objects')]),
+    );
   });
 
   it('fails if it may read nothing', async () => {

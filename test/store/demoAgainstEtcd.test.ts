@@ -12,7 +12,7 @@ import {
   RangeRequest_SortTarget as SortTarget,
   WatchCreateRequest_FilterType as FilterType,
 } from '#engine/etcd/rpc/generated/rpc_pb';
-import { etcdMissing, etcdVersions, startEtcd } from '#test/etcd/etcdServer';
+import { etcdMissing, etcdVersions, sizedVersions, startEtcd } from '#test/etcd/etcdServer';
 import type { EtcdVersion, RunningEtcd } from '#test/etcd/etcdServer';
 import { plainKeyValue } from '#test/etcd/plainKeyValue';
 import { isServiceError, RawEtcd } from '#test/etcd/rawEtcd';
@@ -474,7 +474,7 @@ function suite(version: EtcdVersion): void {
   });
 }
 
-for (const version of etcdVersions) {
+for (const version of sizedVersions(etcdVersions)) {
   describe.skipIf(etcdMissing(version))(`the embedded etcd against etcd ${version}`, () => {
     suite(version);
   });

@@ -1,6 +1,12 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Etcd3 } from 'etcd3';
-import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '#test/etcd/etcdServer';
+import {
+  etcdMissing,
+  etcdVersions,
+  sizedVersions,
+  startEtcd,
+  type EtcdVersion,
+} from '#test/etcd/etcdServer';
 import { kineMissing, startKine } from '#test/etcd/kineServer';
 import { follow, openEtcd } from '#test/lists/followedList';
 import { object } from '#test/objects/kubeObjects';
@@ -44,7 +50,7 @@ async function onKine() {
   return { writer: kine.writer, source: await openEtcd({ endpoints: [kine.url] }), remove };
 }
 
-describe.each([...etcdVersions, 'kine' as const])('on %s', (server) => {
+describe.each([...sizedVersions(etcdVersions), 'kine' as const])('on %s', (server) => {
   const isMissing = server === 'kine' ? kineMissing() : etcdMissing(server);
   const start = () => (server === 'kine' ? onKine() : onEtcd(server));
 

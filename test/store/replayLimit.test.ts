@@ -3,17 +3,16 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { progressIsSound } from '#engine/etcd/features';
 import { plainRequest } from '#engine/lists/request';
 import type { History } from '#protocol/reports/history';
-import { allEtcdVersions, etcdMissing, startEtcd } from '#test/etcd/etcdServer';
+import { allEtcdVersions, etcdMissing, sizedVersions, startEtcd } from '#test/etcd/etcdServer';
 import { startGrpcProxy } from '#test/etcd/grpcProxy';
 import { follow, openEtcd } from '#test/lists/followedList';
 import { startFaultProxy } from '#test/network/faultProxy';
 import { runCommand } from '#test/processes/inProcess';
-import { bySize } from '#test/testSize';
 import { PATIENT, runningWatch } from '../unit/cli/runningWatch';
 
 const APP = { resource: '/app/' };
 
-const versions = bySize(['3.4', '3.7'] as const, allEtcdVersions);
+const versions = sizedVersions(allEtcdVersions);
 
 describe.each(versions)('on etcd %s', (version) => {
   const test = it.skipIf(etcdMissing(version));

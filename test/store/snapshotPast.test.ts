@@ -9,7 +9,13 @@ import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { saveSnapshot } from '#test/backups/saveSnapshot';
-import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
+import {
+  allEtcdVersions,
+  etcdMissing,
+  sizedVersions,
+  startEtcd,
+  type RunningEtcd,
+} from '#test/etcd/etcdServer';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
 
@@ -39,7 +45,7 @@ const anyStep = fc.record({
   bytes: fc.constantFrom(0, 20, 900, 5000),
 });
 
-describe.each(allEtcdVersions)('the past in a snapshot of etcd %s', (version) => {
+describe.each(sizedVersions(allEtcdVersions))('the past in a snapshot of etcd %s', (version) => {
   it.skipIf(etcdMissing(version))('equals the live etcd at each revision', async () => {
     const etcd = await startEtcd(version);
     const { writer } = etcd;

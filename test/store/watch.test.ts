@@ -8,6 +8,7 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import { systemClock } from '#common/time/clock';
 import type { RequestRecord } from '#engine/store/interfaces';
 import type { FeedEvent, FeedOptions } from '#engine/store/watch/watchInterfaces';
+import { etcdVersions, sizedVersions } from '#test/etcd/etcdServer';
 import { notReadOnly } from '#test/etcd/readOnly';
 import { startRecordingProxy, type RecordingProxy } from '#test/etcd/recordingProxy';
 import { FoldedState } from '#test/lists/foldedState';
@@ -26,6 +27,7 @@ import { waitFor } from '#test/waitFor';
 
 /** Two pages. */
 const many = 10_100;
+const subjects = subjectNames(sizedVersions(etcdVersions));
 const large = 3_000;
 const flowControlWindow = 8 * 1024 * 1024;
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
@@ -71,7 +73,7 @@ function useFeeds(open: () => Promise<SharedSubject>) {
   return { breakable, feedsOf, differences, reader: () => reader, recording: () => recording };
 }
 
-describe.each(subjectNames())('a feed over %s', (name) => {
+describe.each(subjects)('a feed over %s', (name) => {
   let subject: SharedSubject;
   const { breakable, feedsOf, differences, reader, recording } = useFeeds(async () => {
     subject = await sharedSubject(name);
@@ -214,7 +216,7 @@ describe.each(subjectNames())('a feed over %s', (name) => {
   });
 });
 
-describe.each(subjectNames())('a feed on a dedicated %s', (name) => {
+describe.each(subjects)('a feed on a dedicated %s', (name) => {
   let subject: StoreSubject;
   const { breakable, feedsOf, differences, reader } = useFeeds(async () => {
     // Own etcd: these tests compact it or check exact revisions.

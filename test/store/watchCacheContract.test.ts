@@ -1,9 +1,9 @@
-/** Runs the LIST contract on the watch cache, on every etcd. */
+/** Runs the LIST contract on the watch cache. The full size does so on every etcd. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '#engine/etcd/connect';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { WatchCache } from '#engine/store/cache/interfaces';
-import { allEtcdVersions } from '#test/etcd/etcdServer';
+import { allEtcdVersions, sizedVersions } from '#test/etcd/etcdServer';
 import { cacheRig, longBlockMs, shortBlockMs } from '#test/lists/cacheRig';
 import { startSubject, subjectNames, type StoreSubject } from '#test/lists/storeSubjects';
 import { listOptions } from '#test/lists/testStore';
@@ -11,7 +11,7 @@ import type { TestObject } from '#test/objects/testObjects';
 import { waitFor } from '#test/waitFor';
 import { listContract } from './listContract';
 
-describe.each(subjectNames(allEtcdVersions))('%s', (name) => {
+describe.each(subjectNames(sizedVersions(allEtcdVersions)))('%s', (name) => {
   let subject: StoreSubject;
   let reader: EtcdReader;
   let store: WatchCache<TestObject>;

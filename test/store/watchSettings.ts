@@ -1,4 +1,5 @@
 /** The size of the tests that kill etcd during writes. */
+import { bySize } from '#test/testSize';
 
 export interface WatchSettings {
   readonly writes: number;
@@ -15,7 +16,7 @@ function setting(name: string, fallback: number, most: number): number {
 
 export function watchSettings(): WatchSettings {
   return {
-    writes: setting('WATCH_WRITES', 3_000, 10_000_000),
+    writes: setting('WATCH_WRITES', bySize(1_000, 3_000), 10_000_000),
     kills: setting('WATCH_KILLS', 2, 1_000),
   };
 }

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '#test/processes/inProcess';
 import { startClient, type Client } from '#test/processes/lspClient';
+import { runs } from '#test/testSize';
 
 let client: Client;
 beforeAll(async () => void (client = await startClient()));
@@ -64,5 +65,5 @@ it('reads a command behind any prompt and wrapper, in any markup', async () => {
       });
     },
   );
-  await fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, runs(15, 40));
 });

@@ -13,7 +13,7 @@ import {
 } from './panel/checks';
 import { delayEtcd, NAMES, startClusters, type ClusterName, type Clusters } from './panel/clusters';
 import { Editor, nextTick, pause } from './panel/editor';
-import { isWhole, Requests } from './sweep';
+import { isWhole, Requests, sequenceCount } from './sweep';
 
 const FRAME_MS = 16;
 /** Less than any timeout, so that none ends a forgotten request. */
@@ -80,7 +80,7 @@ it('keeps every action of the panel with its cluster', { timeout: 900_000 }, asy
     expect((await play(clusters, first, steps, taken)).faults).toEqual([]);
   });
   await fc.assert(property, {
-    numRuns: isWhole ? 101 : 7,
+    numRuns: sequenceCount(7, 41, 101),
     examples: [['etcd', stopMeasuring]],
     plugins: [fc.unbiased()],
   });

@@ -5,7 +5,7 @@ import { onEtcd } from './etcdRun';
 import { CHANGING_MOVES, makeMove, Pods, settle } from './panel/changes';
 import { delayEtcd, startClusters, type Clusters } from './panel/clusters';
 import { Editor, nextTick } from './panel/editor';
-import { isWhole, Requests } from './sweep';
+import { isWhole, Requests, sequenceCount } from './sweep';
 
 const FRAME_MS = 16;
 
@@ -59,7 +59,7 @@ it('shows the rows of one revision, and reads little unasked', { timeout: 900_00
   const property = fc.asyncProperty(sequences, async (names) => {
     await play(clusters, names);
   });
-  await fc.assert(property, { numRuns: isWhole ? 30 : 1, plugins: [fc.unbiased()] });
+  await fc.assert(property, { numRuns: sequenceCount(1, 15, 30), plugins: [fc.unbiased()] });
 });
 
 const QUICK = [

@@ -7,7 +7,7 @@ import { onEtcd } from './etcdRun';
 import { delayEtcd, startClusters, type Clusters } from './panel/clusters';
 import { Editor, nextTick } from './panel/editor';
 import { checkScreen, MOVES, settle, type Visit } from './panel/promises';
-import { isWhole, Requests } from './sweep';
+import { isWhole, Requests, sequenceCount } from './sweep';
 
 const FRAME_MS = 16;
 
@@ -67,7 +67,7 @@ it('shows the list that each action promises', { timeout: 900_000 }, async () =>
   const property = fc.asyncProperty(fc.constantFrom(...SOURCES), sequences, async (open, names) => {
     for (const name of await play(clusters, [open, ...names])) made.add(name);
   });
-  await fc.assert(property, { numRuns: isWhole ? 100 : 2, plugins: [fc.unbiased()] });
+  await fc.assert(property, { numRuns: sequenceCount(2, 30, 100), plugins: [fc.unbiased()] });
   if (isWhole) expect(made).toEqual(new Set(Object.keys(MOVES)));
 });
 

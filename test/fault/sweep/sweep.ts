@@ -7,9 +7,14 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { buildProgram } from '#cli/args/parse';
 import { seeded } from '#test/seeded';
+import { bySize, isFull } from '#test/testSize';
 
 /** True in the project `sweep`. `npm test` draws a sample. */
 export const isWhole = process.env['SWEEP'] === 'all';
+
+/** How many random sequences to draw: in `npm test`, in the stage `sweep`, and at its full size. */
+export const sequenceCount = (sample: number, quick: number, full: number): number =>
+  isWhole ? bySize(quick, full) : sample;
 
 export interface Fault {
   readonly name: string;
@@ -218,6 +223,17 @@ function allPlans(faults: readonly Fault[], requests: number): Plan[] {
   );
 }
 
+/**
+ * Half of the plans. Each request still gets every fault, but either alone or lasting. That
+ * alternates between the faults of a request, and between the requests of a fault.
+ */
+function halfOf(plans: readonly Plan[], faults: readonly Fault[]): Plan[] {
+  return plans.filter(({ fault, at, isLasting }) => {
+    const isOdd = (at + faults.findIndex(({ name }) => name === fault)) % 2 === 1;
+    return isLasting === isOdd;
+  });
+}
+
 function draw<T>(all: readonly T[], count: number, seed: number): T[] {
   const random = seeded(seed);
   const left = [...all];
@@ -250,8 +266,10 @@ async function sweepCase(source: SweptSource, each: Case, seed: number): Promise
   const stops = allPlans(actions, healthy.requests.length).filter(({ isLasting }) => isLasting);
   const count = each.faults ? 1 : source.samplesPerCase;
   const sample = [...draw(plans, count, seed), ...draw(stops, 1, seed)];
+  const canAlternate = faults.length > 1 && healthy.requests.length > 1;
+  const swept = canAlternate && !isFull ? halfOf(plans, faults) : plans;
   const failures: string[] = [];
-  for (const plan of isWhole ? [...plans, ...stops] : sample) {
+  for (const plan of isWhole ? [...swept, ...stops] : sample) {
     const run = await runCase(each, plan);
     const fault = [...faults, ...actions].find(({ name }) => name === plan.fault) as Fault;
     let failure = judge(each, fault, healthy, run);

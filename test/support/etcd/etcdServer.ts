@@ -20,10 +20,15 @@ import type { Certificates } from '../network/certificates';
 import { EtcdWriter } from './etcdWriter';
 import { reservePorts } from '../network/ports';
 import { requireOrSkip } from '../requireOrSkip';
+import { bySize } from '../testSize';
 import { waitFor } from '../waitFor';
 
 export { allEtcdVersions, etcdVersions } from '../../programs/etcd/binaries.mjs';
 export type { EtcdVersion };
+
+/** The versions for a slow suite: at the quick size, only the oldest and the newest. */
+export const sizedVersions = (all: readonly EtcdVersion[]): readonly EtcdVersion[] =>
+  bySize(['3.4', '3.7'], all);
 
 export interface EtcdOptions {
   /** With certificates the client port speaks TLS; `mutual` also asks for a client's certificate. */
