@@ -8,7 +8,7 @@ import type { ListDone } from '#protocol/model';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders, type LeadingLine } from '#protocol/costs/queryLeaders';
-import { isServed } from '#protocol/costs/served';
+import { isServed, lacksKinds } from '#protocol/costs/served';
 import { NOT_CHECKED } from '#protocol/queries/queryFiles';
 import { listText } from '#protocol/wording/queryText';
 import type { Shown } from '../common/notices';
@@ -252,8 +252,10 @@ export class Sheet {
       const state = this.states.get(index);
       if (state !== undefined) return { ...row, state };
       if (!total || !request || ending !== '') return { ...row, state: 'stopped' };
+      if (lacksKinds(total)) return { ...row, state: 'incomplete' };
 
-      const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done', bytes });
+      const form = result.allKinds?.form;
+      const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done', bytes, form });
       return { ...row, state: 'done', plan, kept: total.returned };
     });
   }

@@ -35,6 +35,9 @@ export const kindsDoneText = ({ done, total }: NonNullable<ServedPage['kinds']>)
 /** Follows the count of rows where there is no room to name the gaps. */
 export const SOME_KINDS_MISSED = 'some kinds not searched';
 
+export const NO_COST_PLAN =
+  'On a context, each kind is a list with a cost of its own. Name a resource to explain it.';
+
 /** For a list without rows. Begins in lower case. */
 export function nothingFoundText(record: KindsSearched): string {
   const { missingNamespace, gaps, searched } = record;

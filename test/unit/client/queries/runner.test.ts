@@ -391,6 +391,16 @@ describe('all queries of a file', () => {
     request({}, { resource: 'nodes' }),
   );
 
+  it('do not call a list done that has missed a kind', async () => {
+    const gaps = [{ why: 'forbidden', kinds: ['secrets'], groups: [] }] as const;
+    const kinds = { searched: 2, gaps, computed: [], clusterScoped: 0 };
+    const served = { ...total, servedBy: 'apiServer', bytes: 9, continue: '', kinds } as const;
+    const { runner, pages } = setup(() => done({ total: served }));
+    await runner.all(fileOf(request({}, { resource: '/registry/' })));
+    expect(pages[0]?.at(-1)).toContain('Not every kind was searched, so not compared: line');
+    expect(pages[0]?.at(-1)).toMatch(/\/registry\/ +incomplete/);
+  });
+
   it('run in order, each with the token from this run', async () => {
     const { runner, server, pages, runs, progress } = setup(({ query: { continueToken } }) =>
       withToken(continueToken === '' ? 'one' : 'two'),

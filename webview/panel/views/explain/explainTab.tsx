@@ -6,6 +6,7 @@ import { isEveryKind } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import type { Chain, ExplainedList, VersionSource } from '#protocol/messages/explain';
+import { NO_COST_PLAN } from '#protocol/wording/kindsText';
 import { planNote, yourSentence } from '#protocol/wording/planSentences';
 import type { ExplainState } from '../../explain/explainState';
 import { hidesRun } from '../../state';
@@ -40,12 +41,12 @@ export function ExplainTab(view: ViewProps): VNode {
     if (whyPresses > 0) document.getElementById('why-run')?.scrollIntoView({ block: 'nearest' });
   }, [whyPresses, answer === null]);
 
-  if (lacks(state.status, 'keys') && isEveryKind(state.query)) {
+  // A restored run is of a context, although nothing is connected.
+  const isOfContext = lacks(state.status, 'keys') || (explainsRun && run.served);
+  if (isOfContext && isEveryKind(state.query)) {
     return (
       <div class="explain-tab">
-        <p>
-          On a context, each kind is a list with a cost of its own. Name a resource to explain it.
-        </p>
+        <p>{NO_COST_PLAN}</p>
       </div>
     );
   }
