@@ -1,1 +1,0 @@
-export declare function sum(values: Iterable<number>): number;
