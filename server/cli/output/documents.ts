@@ -110,7 +110,8 @@ async function writeAll(texts: Iterable<string>, write: Write): Promise<void> {
 
 function listMetadata(end: PrintedEnd): JsonObject {
   return {
-    resourceVersion: end.resourceVersion.toString(),
+    // A list of every kind has no revision, and "0" would mean any.
+    resourceVersion: end.resourceVersion === 0n ? '' : end.resourceVersion.toString(),
     ...(end.continueToken === '' ? {} : { continue: end.continueToken }),
     ...(end.remainingItemCount === null ? {} : { remainingItemCount: end.remainingItemCount }),
   };

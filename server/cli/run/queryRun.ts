@@ -1,12 +1,11 @@
 /** Runs queries in order; a query can continue the list of an earlier one. */
 import { cellText } from '#common/text/escape';
-import type { CostPlan } from '#protocol/costs/costPlan';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders } from '#protocol/costs/queryLeaders';
 import { NOT_CHECKED } from '#protocol/queries/queryFiles';
 import type { QueryRequest } from '#selectors/language/query/model';
 import type { RunPlan } from '../args/run';
-import { getInSession, type SharedByLists } from '../commands/get';
+import { getInSession, type ListSummary, type SharedByLists } from '../commands/get';
 import { note, printHeldNotes, type Context } from '../context';
 import { describeError, reportError } from '../errors/describeError';
 import { ExitCode, usageError } from '../exit';
@@ -28,14 +27,7 @@ export interface QueryRunParts {
   readonly queries: readonly SelectedQuery[];
 }
 
-type Outcome =
-  | {
-      readonly kind: 'done';
-      readonly token: string;
-      readonly cost: CostPlan | undefined;
-      readonly kept: number;
-    }
-  | { readonly kind: 'failed' | 'skipped' };
+type Outcome = ({ readonly kind: 'done' } & ListSummary) | { readonly kind: 'failed' | 'skipped' };
 
 export class QueryRun {
   private readonly frame: QueryOutput;
@@ -166,13 +158,14 @@ export class QueryRun {
 
     const rows = queries.map((query): QueryCostRow => {
       const outcome = this.outcomes.get(query.index);
+      const isRanked = outcome?.kind === 'done' && !outcome.lacksKinds;
       const label = query.name ?? query.title ?? queryHeading(query, text, plan).request;
       return {
         line: query.line + 1,
         label,
         resource: query.request?.resource,
         state: this.stateOf(query),
-        ...(outcome?.kind === 'done' && { plan: outcome.cost, kept: outcome.kept }),
+        ...(isRanked && { plan: outcome.cost, kept: outcome.kept }),
       };
     });
     const leaders = queryCostLeaders(rows, '--kubernetes-version').map(({ text }) => text);
@@ -182,17 +175,20 @@ export class QueryRun {
   /** A line that cannot run sets the exit code, but is no list that failed. */
   private stateOf({ index, request }: SelectedQuery): QueryCostRow['state'] {
     const outcome = this.outcomes.get(index);
-    return request === undefined || outcome === undefined ? 'not run' : outcome.kind;
+    if (request === undefined || outcome === undefined) return 'not run';
+    return outcome.kind === 'done' && outcome.lacksKinds ? 'incomplete' : outcome.kind;
   }
 
   private summary(): string {
     const states = this.parts.queries.map((query) => this.stateOf(query));
-    const parts = (['done', 'failed', 'skipped', 'not run'] as const).flatMap((state) => {
+    const parts = STATES.flatMap((state) => {
       const count = states.filter((each) => each === state).length;
       return count > 0 ? [`${count} ${state}`] : [];
     });
     return `${states.length} queries: ${parts.join(', ')}`;
   }
 }
+
+const STATES = ['done', 'incomplete', 'failed', 'skipped', 'not run'] as const;
 
 const WATCH_NOTE = 'this is a watch: only its initial list is read';

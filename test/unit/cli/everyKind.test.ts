@@ -115,6 +115,24 @@ describe('the rows', () => {
     expect(pages.map(({ query }) => Number(query.get('limit')))).toEqual(limits);
   });
 
+  it('claim no revision as a whole', async () => {
+    const { stdout } = await (await cluster()).get('-n dock -o json');
+    expect(JSON.parse(stdout)).toMatchObject({ metadata: { resourceVersion: '' } });
+  });
+
+  it('come through a proxy that refuses lists of metadata, but Secrets do not', async () => {
+    const refused = new Set<string>();
+    const { get, lists } = await cluster(({ pathname }) => {
+      if (!pathname.includes('/shop/') || refused.has(pathname)) return undefined;
+      refused.add(pathname);
+      return refusal(400, 'BadRequest');
+    });
+    const { lines, stderr } = await get(`${PREVIEW} -o name`);
+    expect(lines).toEqual(LEFT.filter((name) => !name.startsWith('secret')));
+    expect(stderr).toContain('Failed: secrets');
+    expect(lists.filter(({ name }) => name === 'secrets')).toMatchObject([{ isWhole: false }]);
+  });
+
   it('come from a query file too, where each query names its gaps', async () => {
     const file = join(tempFolder(), 'left.etcdlist');
     writeFileSync(file, `list /registry/ ${PREVIEW}\nlist /registry/ -n dock\n`);
@@ -125,6 +143,8 @@ describe('the rows', () => {
     expect(stderr).toMatch(
       /^warning: 1 of 9 kinds was not .*\nwarning: Forbidden: secrets\n[^]*-n dock/m,
     );
+    expect(stderr).toContain('2 queries: 1 done, 1 incomplete\n');
+    expect(stderr).toContain('Not every kind was searched, so not compared: line 1\n');
     expect(stderr).toMatch(/\nerror: objects may be missing: see the warnings\n$/);
   });
 });

@@ -15,6 +15,9 @@ import { isSilence } from './gaps';
 /** An aggregated server or a conversion webhook that hangs must not hold up the answer for long. */
 const SILENCE_MS = 10_000;
 
+/** No list can do without these, and the first may include a login. So they get the user's timeout. */
+const NEEDED_PATHS: ReadonlySet<string> = new Set(['/apis', '/api/v1']);
+
 export class KindReader {
   requests = 0;
   bytes = 0;
@@ -52,8 +55,10 @@ export class KindReader {
     const fieldSelector = fields.includes('metadata.namespace') ? '' : fields;
     const request = { ...this.request, resource: kind.name, fieldSelector, contains: '' };
     const list = listForTarget(request, kind);
-    const getPage = this.isWhole(kind) ? get : metadataOnlyRead(sparingSecrets(get));
-    const store = new ApiServerStore(getPage, list);
+    const isWhole = this.isWhole(kind);
+    const store = new ApiServerStore(isWhole ? get : metadataOnlyRead(sparingSecrets(get)), list);
+    store.mayAskForWhole = !isWhole && kind.name !== 'secrets';
+
     const most = isChunkSize && limit > 0n ? Number(limit) : Infinity;
     try {
       for await (const page of readOwnPages(store, kind.name, list.options, most)) {
@@ -79,7 +84,8 @@ export class KindReader {
       if (refusal) this.requests++;
     };
 
-    for await (const piece of this.send(path, { ...options, silenceMs: SILENCE_MS, onSend })) {
+    const timeout = !NEEDED_PATHS.has(path) && { silenceMs: SILENCE_MS };
+    for await (const piece of this.send(path, { ...options, ...timeout, onSend })) {
       this.bytes += Buffer.byteLength(piece);
       onArrival(piece.length);
       yield piece;

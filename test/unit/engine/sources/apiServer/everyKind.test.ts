@@ -35,10 +35,12 @@ const untilAborted = ({ signal }: GetOptions): Promise<void> =>
 function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
   const asked: string[] = [];
   const open = new Set<string>();
+  const silences = new Map<string, number | undefined>();
   let mostOpen = 0;
   async function* get(url: string, options: GetOptions = {}): AsyncGenerator<string> {
     const path = url.split('?')[0]!;
     if (!path.includes('/namespaces/')) {
+      silences.set(path, options.silenceMs);
       if (!(path in discovery)) throw new ClusterError('discovery is down');
       yield JSON.stringify(discovery[path]);
       return;
@@ -94,7 +96,7 @@ function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
     return { names, error, gaps: last?.kinds?.gaps };
   }
 
-  return { source, prepare, list, stop, asked, open, reports, mostOpen: () => mostOpen };
+  return { source, prepare, list, stop, asked, open, silences, reports, mostOpen: () => mostOpen };
 }
 
 const ALL = [...WIDGETS, 'podtemplates', 'secrets', 'endpoints'];
@@ -171,6 +173,16 @@ it("gives a kind 10 s, and skips the rest of a silent group that is not Kubernet
   expect(asked.length).toBeLessThan(16);
 });
 
+it("leaves the user's timeout to the discovery that every list needs, and so to a login", async () => {
+  const { list, silences } = server();
+  await list();
+  expect([...silences]).toEqual([
+    ['/apis', undefined],
+    ['/api/v1', undefined],
+    ['/apis/a.example.com/v1', 10_000],
+  ]);
+});
+
 it('asks for each kind of the core group, although one was silent', async () => {
   const core = { '/apis': { groups: [] }, '/api/v1': DISCOVERY['/apis/a.example.com/v1']! };
   const { list } = server((kind) => (kind === 'w10' ? silence() : 0), core);
@@ -220,6 +232,8 @@ it('refuses what the kinds cannot share, in every front end', async () => {
   await expect(prepare({ resourceVersion: '5' })).rejects.toThrow('a revision of its own');
   const watch = source.watch(await prepare(), { signal: stop.signal, afterRevision: 0n });
   await expect(watch.next()).rejects.toThrow('to watch, name a resource');
+  const sample = source.open(await prepare(), { signal: stop.signal, precedesList: true });
+  await expect(sample).rejects.toThrow('no etcd prefixes');
   const scope = { resource: '/registry/', namespace: '' };
   const usage = source.measureUsage({ scope, signal: stop.signal } as never);
   await expect(usage).rejects.toThrow('no etcd prefixes');
