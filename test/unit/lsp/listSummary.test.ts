@@ -237,3 +237,9 @@ it.each([
   const { cheaper } = afterRun('list pods -l app=web --limit=20', run, 'v1.30.3', known);
   expect(cheaper.find(({ name }) => name === 'resourceVersion0')?.saves).toMatch(saves);
 });
+
+it("counts a saving from typed figures, which may be another cluster's, after any run", () => {
+  const sample: StoredKeys = { keys: 5000, matches: { kind: 'all' }, source: { kind: 'given' } };
+  const { cheaper } = afterRun('list pods', { continue: '' }, 'v1.30.3', { sample, keys: 100 });
+  expect(cheaper.find(({ name }) => name === 'resourceVersion0')?.saves).toMatch(/5,000 keys/);
+});

@@ -42,6 +42,7 @@ describe.skipIf(noBrowser)('the selected row', () => {
     await grid().press('End');
     await panel.says('<b>No room</b>');
     expect(await below().getByRole('button').allInnerTexts()).toEqual(['Show Events']);
+    expect(await below().getByRole('button').getAttribute('title')).toContain(fieldSelector);
     await expect.poll(isActiveRowInView).toBe(true);
     panel.host.notify('status', data.connected('staging'));
     await panel.button('Show Events').waitFor({ state: 'detached' });

@@ -119,6 +119,14 @@ it.each([
   expect(diagnosisText({ connection: 'prod', endpoints })).toMatch(verdict);
 });
 
+it('says first of all that the endpoints of a diagnosis belong to different clusters', () => {
+  const split = ['1', '2'].map((id) => ({ endpoint: `etcd-${id}:2379`, clusterId: id }));
+  const endpoints = [healthy, { ...healthy, comparison: { split } }];
+  expect(diagnosisText({ connection: 'prod', endpoints })).toMatch(
+    /^The endpoints belong to different clusters: etcd-1:2379 to 1; etcd-2:2379 to 2\. /,
+  );
+});
+
 it('says how many members a diagnosis read', () => {
   const members = [healthy.endpoint, undefined, undefined].map((endpoint, i) => ({
     id: `${i}`,

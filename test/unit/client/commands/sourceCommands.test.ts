@@ -33,10 +33,14 @@ function setup(names: readonly string[] = ['prod']) {
     remove: vi.fn(),
     nameOf: () => 'prod',
     savedSecrets: vi.fn(() => ['password']),
+    findSources: () => Promise.resolve([]),
+    formerNames: { keep: (source: unknown) => source },
   };
-  const handlers = new SourceCommands({ connections } as unknown as Services).handlers();
+  const usage = { show: vi.fn() };
+  const services = { connections, usage, status: { status: { state: 'disconnected' } } };
+  const handlers = new SourceCommands(services as unknown as Services).handlers();
   const [open, remove] = [handlers[commands.openKubeconfig], handlers[commands.removeKubeconfig]];
-  return { connections, open, remove, handlers };
+  return { connections, usage, open, remove, handlers };
 }
 
 it.each([
@@ -122,3 +126,19 @@ it.each([true, false])(
     expect(connections.remove.mock.calls).toEqual(agrees ? [[source]] : []);
   },
 );
+
+it('shows what fills etcd for the objects of a row', async () => {
+  const { usage, handlers } = setup();
+  const source = { kind: 'etcd', id: 'prod' };
+  const scope = { resource: 'pods', namespace: 'web' };
+  await handlers[commands.showUsage]({ kind: 'namespace', source, ...scope });
+  expect(usage.show.mock.calls).toEqual([[{ ...source, scope }]]);
+});
+
+it('connects to nothing for a report if the user picks no source', async () => {
+  const { connections, usage, handlers } = setup();
+  window.showQuickPick.mockResolvedValue(undefined);
+  await handlers[commands.showUsage](undefined);
+  expect(connections.ensureOpen).not.toHaveBeenCalled();
+  expect(usage.show).not.toHaveBeenCalled();
+});

@@ -183,6 +183,23 @@ describe('stopping', () => {
     expect(store.state('pods', 'web')).toEqual({ state: 'idle' });
   });
 
+  it('ignores an answer that arrives after its read was cancelled', async () => {
+    const { store, etcd } = await rig();
+    putPods(etcd, 'web', 3);
+    const stop = new AbortController();
+    const range = etcd.range.bind(etcd);
+    vi.spyOn(etcd, 'range').mockImplementation((request) =>
+      range(request).finally(() => stop.abort()),
+    );
+    const changed = vi.fn();
+    store.onChanged(changed);
+    expect(await store.whenReady('pods', 'web', stop.signal, 20_000)).toBeUndefined();
+    await expect.poll(() => store.state('pods', 'web')).toEqual({ state: 'idle' });
+    await settle();
+    expect(store.index('pods', 'web')).toBeUndefined();
+    expect(changed).not.toHaveBeenCalled();
+  });
+
   it('keeps a read that another caller waits for', async () => {
     const { store, etcd } = await rig();
     putPods(etcd, 'web', 3);

@@ -8,6 +8,7 @@ import { pagesOf } from '../../../../webview/panel/run/runPages';
 import { restoredRun, savedRun } from '../../../../webview/panel/run/savedRun';
 import { rowsText } from '../../../../webview/panel/run/totalsText';
 import { whyInShort } from '../../../../webview/panel/run/whyRun';
+import { KeyStrip } from '../../../../webview/panel/views/chart/strips';
 import * as data from '../../support/data';
 
 const query = { ...defaultQuery, labelSelector: 'app=nginx' };
@@ -111,6 +112,10 @@ describe('the strip of keys', () => {
       expect(keyRangeOf(run)).toMatchObject({ evaluated: 100, unread: 900 });
     }
     expect(keyRangeOf(resumed)).toMatchObject({ refetched: 0, discarded: 100 });
+
+    const range = keyRangeOf(resumed)!;
+    const { props } = KeyStrip({ run: resumed, range, marks: [], onToken: () => undefined });
+    expect(props).toHaveProperty('parts.0.label', '100 evaluated (100 more in interrupted pages)');
   });
 });
 

@@ -1,10 +1,13 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { pastedRequests } from '#test/reports/pastedRequests';
 import {
+  listenForPaste,
   looksLikeMessage,
   looksLikeRequest,
   takesOver,
 } from '../../../../webview/panel/query/paste';
+import { initialState } from '../../../../webview/panel/state';
+import { Store } from '../../../../webview/panel/store';
 
 it.each([
   ...pastedRequests,
@@ -60,4 +63,20 @@ it.each([
 ])('keeps %s out of the fields %j', (text, expected) => {
   const fields = ['.resource', '.filter', '.text-filter'];
   expect(fields.filter((field) => takesOver(text, (asked) => asked === field))).toEqual(expected);
+});
+
+it.each([
+  ['app=nginx', false],
+  ['kubectl get pods --token=s3cret', true],
+])('keeps the paste of %s out of the field: %s', (text, isTaken) => {
+  const page = new EventTarget();
+  vi.stubGlobal('document', page);
+  vi.stubGlobal('Element', vi.fn());
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const call = vi.fn(() => new Promise(() => undefined));
+  listenForPaste({ store: new Store(initialState()) } as never, { call } as never);
+  const event = new Event('paste', { cancelable: true });
+  page.dispatchEvent(Object.assign(event, { clipboardData: { getData: () => text } }));
+  expect(event.defaultPrevented).toBe(isTaken);
+  expect(call).toHaveBeenCalledTimes(isTaken ? 1 : 0);
 });

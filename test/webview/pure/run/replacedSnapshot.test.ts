@@ -1,0 +1,49 @@
+/** The panel's button for a snapshot whose file was replaced. */
+import { toChildArray, type ComponentChildren } from 'preact';
+import { expect, it, vi } from 'vitest';
+import type { ConnectionStatus } from '#protocol/connections/status';
+import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import type { Controller } from '../../../../webview/panel/controller';
+import { emptyQuery } from '../../../../webview/panel/query/query';
+import { freshRun } from '../../../../webview/panel/run/run';
+import { initialState } from '../../../../webview/panel/state';
+import { Store } from '../../../../webview/panel/store';
+import { Banners } from '../../../../webview/panel/views/run/banner';
+import { FailureView, type Action } from '../../../../webview/panel/views/run/failure';
+import * as data from '../../support/data';
+
+// The library needs a browser.
+vi.mock('@vscode/webview-ui-toolkit', () => ({}));
+
+const failure = { code: 'badRequest', sentence: 'Replaced.', replacedSnapshot: '/a.db' } as const;
+
+function buttonsIn(view: ComponentChildren): readonly Action[] {
+  return toChildArray(view).flatMap((child) => {
+    if (typeof child !== 'object') return [];
+
+    const props: { actions?: readonly Action[]; children?: ComponentChildren } = child.props;
+    return props.actions ?? buttonsIn(props.children);
+  });
+}
+
+it.each<[string, ConnectionStatus, number]>([
+  ['a failed list', data.connected('a.db'), 1],
+  ['a failed list', { state: 'disconnected' }, 0],
+  ['the banner', data.connected('a.db'), 0],
+])('opens the new file from %s, and repeats only a list: %#', async (place, status, lists) => {
+  const store = new Store({ ...initialState(), status: data.connected(), trouble: failure });
+  const connect = vi.fn(() => Promise.resolve(store.dispatch({ type: 'status', status })));
+  const startAgain = vi.fn();
+  const controller = { store, connect, lists: { startAgain } } as unknown as Controller;
+  const view =
+    place === 'the banner'
+      ? Banners({ state: store.state, controller })
+      : FailureView({ controller, run: freshRun('a', emptyQuery, false), failure });
+
+  const [button] = buttonsIn(view);
+  expect(button?.text).toBe(REOPEN_SNAPSHOT);
+  button?.act();
+  await connect.mock.results[0]?.value;
+  expect(connect.mock.calls).toEqual([[{ source: { kind: 'snapshot', id: '/a.db' } }]]);
+  expect(startAgain).toHaveBeenCalledTimes(lists);
+});
