@@ -1,4 +1,5 @@
 /** Puts the token of an earlier query's run in the place of `{{name.continue}}`. */
+import { lacksKinds } from '#protocol/costs/served';
 import type { ListQuery } from '#protocol/model';
 import { refused } from '../lsp/failure';
 import type { LastRun } from './lastRuns';
@@ -58,6 +59,10 @@ function tokenOf(outcome: ContinuedOutcome | undefined, name: string): string {
   if (outcome.failure !== undefined || outcome.total === undefined) {
     const ended = outcome.failure?.code === 'cancelled' ? 'was stopped' : 'failed';
     throw refused(`Run ${name} again first: its last run ${ended}.`);
+  }
+
+  if (lacksKinds(outcome.total)) {
+    throw refused(`Nothing can continue ${name}: a list of every kind has no token.`);
   }
 
   return outcome.total.continue;

@@ -101,6 +101,7 @@ export class QueryRun {
     const previous = this.outcomes.get(source.index);
     if (previous?.kind === 'done') {
       if (previous.token !== '') return { token: previous.token };
+      if (previous.lacksKinds) return { why: 'a list of every kind has no token' };
       return { why: `${source.name} ended without a token, so nothing is left to read` };
     }
 

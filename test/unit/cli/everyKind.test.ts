@@ -258,6 +258,15 @@ describe('a gap', () => {
     expect(stderr).toContain(text);
   });
 
+  it('cannot be continued by a later query', async () => {
+    const file = join(tempFolder(), 'pages.etcdlist');
+    const next = 'list /registry/ --limit=1 --continue={{one.continue}}';
+    writeFileSync(file, `# @name one\nlist /registry/ --limit=1\n###\n${next}\n`);
+    const { stderr, code } = await (await cluster()).run('run', file);
+    expect(code).toBe(1);
+    expect(stderr).toContain('is skipped: a list of every kind has no token\n');
+  });
+
   it('is not a limit that all rows fit', async () => {
     const { lines, code } = await (await cluster()).get(`${PREVIEW} -o name --limit=6`);
     expect([code, lines]).toEqual([0, LEFT]);
@@ -302,7 +311,7 @@ describe('the whole list fails', () => {
     const { run, lists } = await cluster();
     const { stderr, code } = await run(command, '/registry/');
     expect(stderr).toMatch(/^error: .*(?:no etcd prefixes|explain one resource)/m);
-    expect([code > 0, lists]).toEqual([true, []]);
+    expect([code !== 0, lists]).toEqual([true, []]);
   });
 });
 

@@ -183,6 +183,13 @@ describe('a token of an earlier query', () => {
     const stopped = { ...token, failure: { code: 'cancelled', sentence: 'Stopped.' } } as const;
     expect(() => continued(second, outcome(stopped))).toThrow(/its last run was stopped\.$/);
   });
+
+  it('is not in a list of every kind, although its limit left rows out', () => {
+    const gaps = [{ why: 'limit', kinds: ['secrets'], groups: [] }] as const;
+    const kinds = { searched: 2, gaps, computed: [], clusterScoped: 0 };
+    const cut = { ...total, servedBy: 'apiServer', bytes: 9, kinds } as const;
+    expect(() => continued(second, outcome({ ...token, total: cut }))).toThrow('has no token');
+  });
 });
 
 describe('a run without a connection', () => {
