@@ -3,6 +3,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launch, noBrowser, openPanel } from '../support/browser';
 import { FORBIDDEN, serveEveryKind } from '../support/everyKind';
+import { page, servedDone } from '../support/served';
 
 describe.skipIf(noBrowser)('a list of every kind', () => {
   let browser: Browser;
@@ -15,6 +16,8 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
     const panel = await openPanel(browser, {
       prepare: (host) => serveEveryKind(host, [FORBIDDEN], []),
     });
+    await panel.unfold('More');
+    await panel.textbox('resourceVersion').fill('7');
     await panel.textbox('contains').fill('old-db');
     await panel.run();
     await panel.button('Search everything').click();
@@ -22,7 +25,9 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
     await panel.says('9 requests · 230.0 kB of metadata · 45 ms');
     await panel.says('5 of 7 kinds were not fully searched');
     await panel.says('Nothing found in 2 of 7 kinds');
-    expect(panel.host.called('list')[1]).toMatchObject({ query: { resource: '/registry/' } });
+    expect(panel.host.called('list')[1]).toMatchObject({
+      query: { resource: '/registry/', resourceVersion: '' },
+    });
     const text = await panel.page.locator('main').innerText();
     expect(text).not.toMatch(/Watch|Next page|JSON SIZE|Why\?|Reading…|ledgers/);
 
@@ -32,5 +37,25 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
     await panel.says('keeps only their totals');
     await panel.tab('Explain').click();
     await panel.says('Name a resource to explain it.');
+  });
+
+  it('shows how many kinds are done, also after Stop', async () => {
+    const panel = await openPanel(browser, { prepare: (host) => serveEveryKind(host, []) });
+    panel.host.list = async (_, emit, stopped) => {
+      await panel.says('Finding the kinds…');
+      emit({ kind: 'page', page: page(4, { kinds: { done: 2, total: 7 } }), done: false });
+      await stopped;
+      const failure = { code: 'cancelled', sentence: 'Stopped.' } as const;
+      return { ...servedDone({ returned: 0, continue: '' }), failure };
+    };
+    await panel.textbox('resource').fill('/registry/');
+    await panel.textbox('labels').fill('app=web');
+    await panel.button('Run').click();
+
+    await panel.says('2 of 7 kinds done · 4 requests');
+    expect(await panel.page.locator('.chart-box').isVisible()).toBe(false);
+    await panel.button('Stop').click();
+    await panel.says('0 rows · stopped');
+    await panel.says('2 of 7 kinds done');
   });
 });

@@ -6,6 +6,7 @@ import type { ListEvent, ListQuery } from '#protocol/model';
 import type { KindsGap } from '#protocol/queries/kindsSearched';
 import { allColumns } from '#protocol/rows/columns';
 import { Controller } from '../../../../webview/panel/controller';
+import { toNdjson } from '../../../../webview/panel/export/exporters';
 import { hasCommand } from '../../../../webview/panel/export/outputs';
 import { emptyQuery, firstExtent } from '../../../../webview/panel/query/query';
 import { didSameJob, figuresOf, runLabel } from '../../../../webview/panel/run/pinnedRun';
@@ -100,6 +101,7 @@ it('shows a gap in the footer, to a screen reader, beside a pin and after a relo
 it('exports KIND but no size, under a name that shows a gap', async () => {
   const { controller, host, run } = await listed([FORBIDDEN]);
   const table = { rows: kindRows, columns: allColumns(run.columns, true) };
+  expect(toNdjson(kindRows)).toMatch(/"size":\d/);
   controller.outputs.export('csv', table);
   controller.outputs.export('ndjson', table);
   await expect
