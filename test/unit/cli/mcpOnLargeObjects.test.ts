@@ -21,7 +21,7 @@ beforeAll(async () => {
   for (let i = 100; i < 185; i++) {
     for (let write = 0; write < (i < 180 ? 1 : 10); write++) {
       const note = String(write).repeat(i < 125 ? 1 : MB);
-      put(etcd.store, 'services', { ...object('v1 Service', `s${i}`), note });
+      put(etcd.store, 'podtemplates', { ...object('v1 PodTemplate', `s${i}`), note });
     }
   }
 });
@@ -55,7 +55,13 @@ it.each<[string, 'run_list' | 'usage', object, RegExp, number]>([
     50,
   ],
   ['samples a large resource', 'usage', {}, /configmaps/, 50],
-  ['counts the sample and the history too', 'usage', { resource: 'services' }, /services/, 50],
+  [
+    'counts the sample and the history too',
+    'usage',
+    { resource: 'podtemplates' },
+    /podtemplates has 85 objects/,
+    50,
+  ],
 ])('%s (%s)', async (_, name, input, expected, mostMb) => {
   const { shown, mb } = await call(name, input);
   expect(shown).toMatch(expected);

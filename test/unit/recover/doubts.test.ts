@@ -125,6 +125,13 @@ describe("the other deletions of a named object's namespace", () => {
     ]);
   });
 
+  it('get no commands if there are none', async () => {
+    const { web, remove, run } = await startCluster();
+    await web();
+    await remove('deployments/shop/web');
+    expect((await run(WEB)).text).not.toContain('To get them back');
+  });
+
   it('get one command for the namespace if they are many, and one for what was gone by then', async () => {
     const { web, put, remove, run } = await startCluster();
     const paths = ['w', 'a', 'b', 'c'].map((name) => `secrets/shop/${name}`);

@@ -7,10 +7,19 @@ import { ReceiptLenses } from '#client/queries/receiptLenses';
 import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
 import { RunMarks } from '#client/queries/runMarks';
 import { newQueryFile } from '#client/queries/saveQuery';
+import { FailureError } from '#protocol/messages/errors';
 import { takeHandle } from '#protocol/messages/handle';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { openQueries } from '#selectors/language/openDocument';
-import { diagnostics, fire, onDidDeleteFile, Range, window, workspace } from '#test/vscode/fake';
+import {
+  commands,
+  diagnostics,
+  fire,
+  onDidDeleteFile,
+  Range,
+  window,
+  workspace,
+} from '#test/vscode/fake';
 import { connected, FakeServer, total } from '../support';
 import { alone, fileOf, request, uri } from './support';
 
@@ -214,4 +223,23 @@ describe('Copy as…', () => {
     await queries.copy({ uri, version: 1, index: 0 });
     expect(lsp.asked.at(-1)?.params).toEqual({ ...request().query, follow: false, handle });
   });
+});
+
+it('opens a replaced snapshot again from the error of a query', async () => {
+  const failure = { code: 'badRequest', sentence: 'Replaced.', replacedSnapshot: '/a.db' } as const;
+  const lsp = new FakeServer({
+    'etcdList/queries': () => fileOf(request()),
+    'etcdList/check': () => Promise.reject(new FailureError(failure)),
+  });
+  const status = { status: connected, current: { status: connected, trusted: true } };
+  window.showErrorMessage.mockResolvedValue('Open snapshot again');
+  await new Queries({ lsp, status } as unknown as QueriesSetup).runBeside({
+    uri,
+    version: 1,
+    index: 0,
+  });
+  expect(window.showErrorMessage).toHaveBeenCalledWith('first: Replaced.', 'Open snapshot again');
+  await expect
+    .poll(() => commands.executeCommand.mock.calls)
+    .toMatchObject([['etcdList.openSnapshot', { path: '/a.db' }]]);
 });
