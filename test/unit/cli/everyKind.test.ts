@@ -2,10 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { runApp } from '#cli/app';
 import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
 import { applied, object, type KubeJson } from '#test/objects/kubeObjects';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
+import { keptContext } from './support';
 
 const labels = { preview: 'pr-9' };
 const PASSWORD = /plum-kettle|cGx1bS1rZXR0bGU/;
@@ -355,6 +357,13 @@ describe('Secrets', () => {
     const { stdout, code } = await (await cluster()).get(`${PREVIEW} -o yaml --show-secrets`);
     expect([code, stdout]).toEqual([0, expect.stringMatching(PASSWORD)]);
   });
+});
+
+it('shows how many kinds are done', async () => {
+  const { kubeconfig } = await cluster();
+  const { context, statuses } = keptContext();
+  await runApp(['get', '/registry/', '-nshop', `--kubeconfig=${kubeconfig}`], context, 'test');
+  expect([statuses[0], statuses.at(-1)]).toEqual(['0 of 9 kinds done …', '8 of 9 kinds done …']);
 });
 
 it('counts a repeat after 429, and drops the warnings of single kinds', async () => {

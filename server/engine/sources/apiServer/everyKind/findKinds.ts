@@ -1,13 +1,21 @@
 /** The kinds that an API server stores, as its discovery names them. */
 import { latin1 } from '#common/cluster/bytes';
+import { qualifiedName } from '#common/cluster/groupResource';
 import { compareUtf8 } from '#common/go/goText';
 import { isMetricsGroup, isNotStored } from '#engine/kube/resources/notStored';
-import { DEFAULT_ROOT, findResource } from '#engine/kube/resources/resources';
+import {
+  DEFAULT_ROOT,
+  findResource,
+  prefixOfKey,
+  resourceOfOwner,
+  resourceOfPrefix,
+  rootBytes,
+} from '#engine/kube/resources/resources';
 import type { Crd } from '#engine/lists/targets/crd';
 import { definitionName } from '#engine/lists/targets/matchCrds';
 import { customTarget, type ListTarget } from '#engine/lists/targets/target';
 import type { KindsSearched } from '#protocol/queries/kindsSearched';
-import { ClusterError } from '../client/errors';
+import type { ClusterError } from '../client/errors';
 import type { GetPath } from '../client/kubectl';
 import { Discovery } from '../discovery';
 
@@ -40,15 +48,11 @@ export async function findKinds(get: GetPath, namespace: string): Promise<FoundK
   };
 }
 
-/** Finds the kind of a row by its key. */
-export async function kindOfKey(get: GetPath, key: Uint8Array): Promise<ListTarget> {
-  const { kinds, failedGroups } = await findKinds(get, '');
-  const isBelow = (path: string): boolean => latin1(key).startsWith(`${DEFAULT_ROOT}${path}/`);
-  const kind = kinds.find(({ path }) => isBelow(path));
-  if (kind !== undefined) return kind;
-
-  const [, error] = failedGroups.find(([group]) => isBelow(`/${group}`)) ?? [];
-  throw error ?? new ClusterError('the API server no longer serves this kind');
+/** The resource of a row, as kubectl names it. Empty if the key names none. */
+export function resourceOfKey(key: Uint8Array): string {
+  const prefix = prefixOfKey(rootBytes(DEFAULT_ROOT), key);
+  const resource = prefix && resourceOfOwner(resourceOfPrefix(latin1(prefix)));
+  return resource ? qualifiedName(resource) : '';
 }
 
 const isComputed = ({ servedBy }: Crd): boolean => servedBy === 'otherServer';

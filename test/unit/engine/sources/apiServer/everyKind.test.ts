@@ -34,6 +34,8 @@ const untilAborted = ({ signal }: GetOptions): Promise<void> =>
 
 function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
   const asked: string[] = [];
+  const discovered: string[] = [];
+  const keys: Uint8Array[] = [];
   const open = new Set<string>();
   const silences = new Map<string, number | undefined>();
   let mostOpen = 0;
@@ -41,6 +43,7 @@ function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
     const path = url.split('?')[0]!;
     if (!path.includes('/namespaces/')) {
       silences.set(path, options.silenceMs);
+      discovered.push(path);
       if (!(path in discovery)) throw new ClusterError('discovery is down');
       yield JSON.stringify(discovery[path]);
       return;
@@ -85,6 +88,7 @@ function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
       {
         rows: (items) => {
           names.push(...items.map(({ object }) => object.object!.metadata.name));
+          keys.push(...items.map(({ key }) => key));
           return onRows();
         },
         request: ignore,
@@ -96,7 +100,19 @@ function server(answer: Answer = () => undefined, discovery = DISCOVERY) {
     return { names, error, gaps: last?.kinds?.gaps };
   }
 
-  return { source, prepare, list, stop, asked, open, silences, reports, mostOpen: () => mostOpen };
+  return {
+    source,
+    discovered,
+    keys,
+    prepare,
+    list,
+    stop,
+    asked,
+    open,
+    silences,
+    reports,
+    mostOpen: () => mostOpen,
+  };
 }
 
 const ALL = [...WIDGETS, 'podtemplates', 'secrets', 'endpoints'];
@@ -211,20 +227,34 @@ it.each([
   expect((await server(() => Promise.reject(error)).list()).error).toBe(error);
 });
 
-it('opens a row by its key, and says why it cannot', async () => {
-  const read = ({ source, stop }: ReturnType<typeof server>, path: string) =>
-    source.readObject(
-      { resource: '/registry/', key: utf8(`/registry/${path}/shop/x`), revision: 1n },
-      stop.signal,
-    );
-  const working = server();
-  await read(working, 'services/endpoints');
-  await read(working, 'a.example.com/w11');
-  expect(working.asked).toEqual(['endpoints', 'w11']);
-  await expect(read(working, 'a.example.com/w1')).rejects.toThrow('no longer serves this kind');
+it('opens each row by its key, with the discovery of only its group', async () => {
+  const discovery = {
+    ...DISCOVERY,
+    '/apis/a.example.com': { versions: [{ groupVersion: 'a.example.com/v1' }] },
+    '/api/v1': { resources: ['endpoints', 'novelties'].map(resource) },
+  };
+  const { source, stop, list, keys, asked, discovered } = server(undefined, discovery);
+  await list();
+  const open = (key: Uint8Array) =>
+    source.readObject({ resource: '/registry/', key, revision: 1n }, stop.signal);
+  discovered.length = asked.length = 0;
+  await open(keys[0]!);
+  await open(keys.at(-1)!);
+  expect(discovered).not.toContain('/apis');
+  await open(keys.at(-2)!);
+  expect(asked).toEqual(['w10', 'endpoints', 'novelties']);
+  await expect(open(utf8('/elsewhere'))).rejects.toThrow('noResource');
+});
 
-  const { '/apis/a.example.com/v1': _, ...rest } = DISCOVERY;
-  await expect(read(server(undefined, rest), 'a.example.com/w11')).rejects.toThrow('is down');
+it('does not bound the kind whose turn has come', async () => {
+  const { list, asked, reports } = server(async (kind) => {
+    if (kind !== 'w11') return 0;
+
+    await waitFor(() => reports.length > 1, { intervalMs: 1 });
+    return 17;
+  });
+  expect((await list()).names).toEqual(ALL);
+  expect(asked).toHaveLength(ALL.length);
 });
 
 it('refuses what the kinds cannot share, in every front end', async () => {
