@@ -1,4 +1,5 @@
 /** One label in every kind of a namespace, on a distant API server with many CRDs. */
+import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { thousands } from '#common/text/numbers';
@@ -12,38 +13,55 @@ import { etcdList, kubernetes } from './peers';
 
 const LINK = { roundTripMs: 50, megabits: 1000 };
 const KINDS_IN_GROUP = 10;
-const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const CRDS = 'apiextensions.k8s.io/customresourcedefinitions';
+const CONDITIONS = [
+  { type: 'NamesAccepted', status: 'True', reason: 'NoConflicts', message: 'no conflicts found' },
+  { type: 'Established', status: 'True' },
+];
 const SCHEMA = { openAPIV3Schema: { type: 'object' } };
 
 const sortedLines: Answer = (file) => readFileSync(file, 'utf8').split('\n').sort().join();
 
-/** Each custom kind gets two objects, and one in every group has the label. */
-async function fill(api: ApiClient, crds: number): Promise<void> {
-  const create = (path: string, body: object) =>
-    waitFor(async () => (await api.send('POST', path, {}, body)).status === 201, {
-      timeoutMs: 120_000,
-      what: path,
-    });
-  await create('/api/v1/namespaces', { metadata: { name: 'shop' } });
-  const all = Array.from({ length: crds }, (_, i) => ({
-    group: `group${Math.floor(i / KINDS_IN_GROUP)}.example.com`,
-    names: { plural: `kind${i}s`, kind: `Kind${i}` },
-  }));
-  for (const each of all) {
-    const versions = [{ name: 'v1', served: true, storage: true, schema: SCHEMA }];
-    const metadata = { name: `${each.names.plural}.${each.group}` };
-    await create(CRDS, { metadata, spec: { ...each, scope: 'Namespaced', versions } });
-  }
+const entry = (path: string, object: object): [string, Uint8Array] => [
+  `/registry/${path}`,
+  Buffer.from(JSON.stringify(object)),
+];
 
-  // The first request for a kind starts its storage, so they are sent together.
-  const filled = all.map(async ({ group, names }, i) => {
-    for (const preview of ['main', i % KINDS_IN_GROUP === 0 ? 'pr-9' : 'pr-8']) {
-      const metadata = { name: preview, labels: { preview } };
-      const object = { apiVersion: `${group}/v1`, kind: names.kind, metadata };
-      await create(`/apis/${group}/v1/namespaces/shop/${names.plural}`, object);
-    }
+/** Each custom kind has two objects, and one kind in every group has the label. Creating them through the API takes far longer. */
+function* stored(crds: number): Generator<[string, Uint8Array]> {
+  yield entry('namespaces/shop', {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: 'shop' },
   });
-  await Promise.all(filled);
+  for (let i = 0; i < crds; i++) {
+    const group = `group${Math.floor(i / KINDS_IN_GROUP)}.example.com`;
+    const [plural, kind] = [`kind${i}s`, `Kind${i}`];
+    const names = { plural, singular: `kind${i}`, kind, listKind: `${kind}List` };
+    const versions = [{ name: 'v1', served: true, storage: true, schema: SCHEMA }];
+    yield entry(`${CRDS}/${plural}.${group}`, {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: `${plural}.${group}`, uid: randomUUID(), generation: 1 },
+      spec: { group, names, scope: 'Namespaced', versions },
+      status: { acceptedNames: names, storedVersions: ['v1'], conditions: CONDITIONS },
+    });
+    for (const preview of ['main', i % KINDS_IN_GROUP === 0 ? 'pr-9' : 'pr-8']) {
+      const metadata = { name: preview, namespace: 'shop', uid: randomUUID(), labels: { preview } };
+      const object = { apiVersion: `${group}/v1`, kind, metadata };
+      yield entry(`${group}/${plural}/shop/${preview}`, object);
+    }
+  }
+}
+
+/** Waits until the server has filled the watch cache of each custom kind, which its first list starts. */
+async function warmUp(api: ApiClient, crds: number): Promise<void> {
+  const lists = Array.from({ length: crds }, (_, i) => {
+    const path = `/apis/group${Math.floor(i / KINDS_IN_GROUP)}.example.com/v1/kind${i}s`;
+    const isServed = async () => (await api.get(path)).status === 200;
+    return waitFor(isServed, { timeoutMs: 600_000, intervalMs: 1000, what: path });
+  });
+  await Promise.all(lists);
 }
 
 async function compare(crds: number, kubeconfig: string, dir: string): Promise<Case> {
@@ -76,11 +94,12 @@ export async function* kinds(scale: number, dir: string): AsyncGenerator<Case> {
   try {
     const etcd = await startEtcd('3.7', { tls: { certificates, mode: 'mutual' } });
     toEnd.unshift(() => etcd.stop());
+    await etcd.writer.bulkLoad(stored(crds));
     const binary = kubernetes('kube-apiserver');
     const server = await startApiServer({ binary, etcdUrl: etcd.url, certificates });
     const api = new ApiClient(server);
     toEnd.unshift(() => api.close(), server.stop);
-    await fill(api, crds);
+    await warmUp(api, crds);
 
     const direct = `127.0.0.1:${server.port}`;
     const link = await startSlowLink(direct, LINK);
