@@ -51,8 +51,7 @@ export async function roughListSize(list: StoredRange): Promise<ListSize> {
 
   // kine reports no size in use.
   const inUse = Number(status?.dbSizeInUseBytes ?? 0) || Infinity;
-  const budget = etcd.byteBudget < 0 ? Infinity : etcd.byteBudget;
-  if (inUse > Math.min(MAX_LIGHT_BYTES, budget)) return storedListSize(list);
+  if (inUse > Math.min(MAX_LIGHT_BYTES, etcd.byteBudget)) return storedListSize(list);
 
   const { keys, bytes } = await storedListSize(list, FIRST_KEYS);
   return { keys, bytes: Math.min(bytes, inUse) };
