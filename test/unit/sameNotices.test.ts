@@ -40,6 +40,14 @@ describe.each([
   });
 });
 
+it.each([
+  ['pods -l a=b -l c=d', 'only the last -l counts'],
+  ['kettle', 'If you mean etcd keys'],
+])('keeps the advice on get %s out of a JSON receipt', async (list, advice) => {
+  expect(await notesOf(`get ${list} ${SHOP}`)).toContain(advice);
+  expect(await notesOf(`get ${list} ${SHOP} --receipt=json`)).not.toContain(advice);
+});
+
 it('keeps a warning beside a JSON receipt', async () => {
   const list = 'pods -A --field-selector=metadata.namespace=shop --receipt=json';
   expect(await notesOf(`get ${list} ${SHOP}`)).toContain('lose or repeat');

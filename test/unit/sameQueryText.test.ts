@@ -1,10 +1,12 @@
 /** The panel's paste, `run` and `explain` say the same about what they do not use of a text. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { openQueries } from '#selectors/language/openDocument';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
 import { startClient, useServer, type Client } from '#test/processes/lspClient';
-import { readFileSync } from 'node:fs';
+import { tempFolder } from '#test/tempFolder';
 
 const SHOP = '--snapshot=samples/shop.db';
 const OTHER_SERVER = 'The server in this URL has no effect';
@@ -88,6 +90,17 @@ describe('a line that switches the cluster', () => {
     expect(answer).toContain('line 1 changes the cluster');
     expect(answer).not.toMatch(MEASURED);
     expect(await paste(text)).toHaveProperty('problem');
+  });
+
+  it("keeps a scrape's counts from the command below it", async () => {
+    const folder = tempFolder({
+      'metrics.txt': 'apiserver_storage_objects{resource="pods"} 4321\n',
+    });
+    const explain = async (input: string): Promise<string> =>
+      (await runCommand(['explain', `--metrics=${join(folder, 'metrics.txt')}`, '-'], { input }))
+        .stdout;
+    expect(await explain('kubectl get pods -A')).toContain('4,321');
+    expect(await explain('kubectx staging\nkubectl get pods -A')).not.toContain('4,321');
   });
 
   it.each([`${GET}\nkubectx staging`, `# kubectx staging\n${GET}`, `kubectx -c\n${GET}`])(

@@ -53,6 +53,21 @@ async function get(line: string, objects: KubeJson[], override?: Override) {
   return { lines: lines.map((each) => each.replace(/ +/g, ' ')), stderr, asked };
 }
 
+it('says that a named object does not exist', async () => {
+  const status = {
+    kind: 'Status',
+    code: 404,
+    reason: 'NotFound',
+    message: 'pods "gone" not found',
+  };
+  const missing: Override = ({ pathname }) =>
+    pathname.endsWith('/gone') ? [404, status] : undefined;
+  const { kubeconfig } = await startFakeCluster([], {}, missing);
+  const args = ['get', 'pods', 'gone', '-n', 'shop', `--kubeconfig=${kubeconfig}`];
+  const { code, stderr } = await runCommand(args);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('not found in namespace "shop"')]);
+});
+
 describe('-o kubectl on a context', () => {
   it("prints the default columns of the server's table, and no size", async () => {
     const reply = once('/pods', table(['a', 'calm', 'hidden']));

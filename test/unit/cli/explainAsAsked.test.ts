@@ -7,6 +7,7 @@ import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
+import { callTool } from '../../fault/sweep/command';
 
 async function explain(...args: string[]): Promise<string> {
   const { stdout, stderr } = await runCommand(['explain', '--kubernetes-version=1.34', ...args]);
@@ -109,6 +110,7 @@ describe('a list at an earlier revision', () => {
     expect(await measure(continued(2n))).toContain(GONE);
     expect(await measure(exact(2n))).toContain(GONE);
     expect(await measure(continued(4n))).not.toContain('410');
+    expect(await measure(`${PODS}&labelSelector=a+in`)).toContain('refuses this request with 400');
   });
 
   it.each([
@@ -121,6 +123,17 @@ describe('a list at an earlier revision', () => {
         : undefined,
     );
     expect(await explain(`--kubeconfig=${kubeconfig}`, exact(2n))).toContain(text);
+  });
+
+  it("is not checked before MCP's run_list, whose own list shows it", async () => {
+    const { kubeconfig, requests } = await startFakeCluster([pod('a', {})]);
+    const checks = () => requests.filter(({ url }) => url?.includes('metadata.name'));
+    const input = { resource: 'pods', namespace: 'shop', limit: 1, resourceVersion: '2' };
+    await callTool([`--kubeconfig=${kubeconfig}`], 'run_list', input);
+    expect(checks()).toEqual([]);
+
+    await explain(`--kubeconfig=${kubeconfig}`, `${PODS}&resourceVersion=2`);
+    expect(checks()).not.toEqual([]);
   });
 });
 

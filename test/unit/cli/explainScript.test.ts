@@ -198,6 +198,13 @@ describe('explain SCRIPT', () => {
     expect(await keysOn()).toEqual(['2,000', '0 or 1,500', '0 or 1']);
   });
 
+  it('ranks an uncertain figure by its lowest number', async () => {
+    const queries = ['limit=5', 'limit=500&labelSelector=a=b', 'limit=600'];
+    const lines = queries.map((query) => `kubectl get --raw '/api/v1/events?${query}'`);
+    const { stdout } = await explain(lines, '--keys=2000', '--kubernetes-version=1.34');
+    expect(rowsOf(stdout).map(([, , , keys]) => keys)).toEqual(['600', '500 to 2,000', '5']);
+  });
+
   it('counts the matches of a list that has its sample alone, and looks up a custom resource', async () => {
     const lines = ['kubectl get pods -A -l app=none', 'kubectl get pods -n nowhere'];
     const file = fileOf('job.sh', [...lines, 'kubectl get widgets -A']);

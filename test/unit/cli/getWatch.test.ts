@@ -43,6 +43,17 @@ describe('get --watch', () => {
     expect(stderr()).toMatch(/^\{"type":"watch","read":3,"matched":2,"bytes":\d+\}$/m);
   });
 
+  it('has no note on a pinned revision, since it goes on to later ones', async () => {
+    const { store, env, watch } = await cluster();
+    const words = `secrets --chunk-size=2 --resource-version=${store.revision}`;
+    const listed = await runCommand(['get', ...words.split(' ')], { env });
+    expect(listed.stderr).toContain('For newer data');
+
+    const { stderr, interrupt } = await watch(`${words} -w`);
+    await interrupt();
+    expect(stderr()).not.toContain('For newer data');
+  });
+
   it.each(['json', 'yaml', 'ndjson'])('masks Secrets in %s until asked', async (form) => {
     const { put, store, watch } = await cluster();
     const flags = ['', ' --output-watch-events', ' --show-secrets'];

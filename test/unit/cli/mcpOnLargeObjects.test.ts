@@ -12,6 +12,12 @@ let etcd: DemoEtcd;
 
 beforeAll(async () => {
   etcd = await startDemoEtcd();
+
+  // Pages of 1 to 128 keys have the small Pods. The next has 51 MB, so nobody decodes it.
+  const large = Buffer.alloc(MB / 5);
+  for (let i = 100; i < 355; i++) put(etcd.store, 'pods', object('v1 Pod', `p${i}`));
+  for (let i = 0; i < 256; i++) etcd.store.put(Buffer.from(`/registry/pods/zoo/${i}`), large);
+
   for (let i = 100; i < 400; i++) {
     const data = { note: 'x'.repeat(i < 125 ? 1 : MB / 4) };
     put(etcd.store, 'configmaps', { ...object('v1 ConfigMap', `c${i}`), data });
@@ -53,6 +59,13 @@ it.each<[string, 'run_list' | 'usage', object, RegExp, number]>([
     { limit: 1, labelSelector: 'a=b' },
     /stopped after/,
     50,
+  ],
+  [
+    'counts a refused page, and asks for no other',
+    'run_list',
+    { resource: 'pods', limit: 1, labelSelector: 'a=b' },
+    /stopped after 50\.\d MB/,
+    52,
   ],
   ['samples a large resource', 'usage', {}, /configmaps/, 50],
   [

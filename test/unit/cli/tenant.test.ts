@@ -55,6 +55,13 @@ describe('counting by listing', () => {
   });
 });
 
+it("explain checks a list's revision in the list's namespace", async () => {
+  const list = 'pods -n shop --limit=1 --resource-version=1 --resource-version-match=Exact';
+  const { shown } = await run(`explain ${list}`);
+  expect(shown).toContain('It sends');
+  expect(shown).not.toContain('or 410 Gone');
+});
+
 describe('audit', () => {
   /** Each of these, as `NAMESPACE/RESOURCE`, has a slow list. The earlier ones are heavier. */
   function logOf(...listed: string[]): string {
@@ -87,6 +94,19 @@ describe('audit', () => {
     expect(refused).toEqual(['/api/v1/namespaces/bank/pods']);
     expect(lists).toContain('shop/pods');
     expect(shown).toContain("only the lists of the context's namespace");
+  });
+
+  it('still samples other namespaces after a failure that is no refusal', async () => {
+    const { kubeconfig, lists } = await startFakeCluster([pod('web', {})], { configmaps: 500 });
+    const log = logOf('bank/configmaps', 'mail/pods');
+    const { stderr } = await runCommand([
+      'audit',
+      log,
+      '--context=prod',
+      `--kubeconfig=${kubeconfig}`,
+    ]);
+    expect(stderr).toContain('a list could not be measured');
+    expect(lists).toContain('mail/pods');
   });
 
   it('tries only once to count all namespaces', async () => {

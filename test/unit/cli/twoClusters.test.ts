@@ -46,12 +46,15 @@ it('doctor fails for two etcds that have the same IDs, but other revisions', asy
   expect([code, stdout]).toEqual([1, expect.stringContaining(SPLIT)]);
 });
 
-it('probe asks two kines for their status only once, since they have no raft log', async () => {
+it.each([
+  ['probe', 1],
+  ['doctor', 2],
+])('%s does not poll two kines, since they have no raft log', async (words, count) => {
   const kine = () => member({ clusterId: 0n, memberId: 0n });
   const members = [await kine(), await kine()];
-  await run('probe', ...members);
+  await run(words, ...members);
   const statuses = members[1]!.seen.filter(({ method }) => method === 'status');
-  expect(statuses).toHaveLength(1);
+  expect(statuses).toHaveLength(count);
 });
 
 describe('members of one cluster', () => {
@@ -83,6 +86,16 @@ describe('members of one cluster', () => {
     const { code, stdout, stderr } = await run(words, await at(1n, 5n), await at(2n, 3n));
     expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(DIVERGED)]);
     expect(stdout).not.toContain('etcdctl');
+  });
+
+  it.each(['probe', 'doctor', 'usage'])('are counted by %s only in one cluster', async (words) => {
+    const [first, second] = [await at(1n, 5n), await at(2n, 5n)];
+    const other = await member(
+      { clusterId: 7n, memberId: 2n },
+      { memberList: () => ({ members: listed }) },
+    );
+    expect((await run(words, first, second)).stdout).toContain('2 of 3 members');
+    expect((await run(words, first, other)).stdout).not.toContain('of 3 members');
   });
 
   it('keep their revisions, but not their addresses, in an anonymized report', async () => {

@@ -58,6 +58,12 @@ it.each([
   expect(scopeOf(makefile, 'makefile')).toEqual(scope);
 });
 
+it('completes nothing outside a selector', () => {
+  const text = 'echo done\nkubectl get pods -l a=b';
+  const script = openDocument({ uri: 'untitled:1', languageId: 'shellscript', text });
+  expect(script!.completionContextAt('echo do'.length)).toBeUndefined();
+});
+
 let documents = 0;
 
 /** Asks a feature at the end of a script's only line, until the labels are read or it needs none. */

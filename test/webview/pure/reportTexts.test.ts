@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
+import { describeComparison } from '#explain/compare/describeComparison';
 import { describeForecast } from '#explain/compare/describeForecast';
 import * as reports from '#test/reports/sampleReports';
 import { verdictText as diagnosisText } from '../../../webview/doctor/texts';
@@ -13,6 +14,17 @@ it('counts only the ways that this etcd supports in the question', () => {
   expect(reports.forecastWithoutStream.report.verdict[0]).toBe(
     'The comparison reads the first page of this list 3 times from prod, about 68.2 MB in all.',
   );
+});
+
+it('speaks of no first page if it compares the whole list', () => {
+  const whole = { ...subject, toTheEnd: true };
+  expect(describeForecast(estimates, sample, whole).verdict[0]).toContain(
+    'reads this list 4 times',
+  );
+
+  const ways = [finishedWay('pages', 7), finishedWay('naive', 7)];
+  const { verdict } = describeComparison({ revision: 9n, ways, agreed: 1 }, whole, true);
+  expect(verdict[0]).toContain('returned the same 100 objects');
 });
 
 it('says when the estimate is a lower bound, and what it is based on', () => {
