@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { boltFile } from '#test/backups/boltWriter';
-import { list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
+import { list, query, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
@@ -67,6 +67,8 @@ it('says why a snapshot has no watch cache', async () => {
   expect(failure.sentence).toBe(
     'Not possible on small.db: a snapshot does not change, so it cannot be watched.',
   );
+  const measuring = client.request('etcdList/measure', query({ serveFrom: 'watchCache' }));
+  expect((await refusalOf(measuring)).failure).toEqual(failure);
 });
 
 it('keeps the open snapshot when another file is not one', async () => {
