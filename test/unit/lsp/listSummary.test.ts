@@ -243,3 +243,10 @@ it("counts a saving from typed figures, which may be another cluster's, after an
   const { cheaper } = afterRun('list pods', { continue: '' }, 'v1.30.3', { sample, keys: 100 });
   expect(cheaper.find(({ name }) => name === 'resourceVersion0')?.saves).toMatch(/5,000 keys/);
 });
+
+it("gives a cheaper way of kubectl's table the size of a table too", () => {
+  const known = { counts: { pods: 20_000 } };
+  const { figures, cheaper } = afterRun(TABLE, { continue: '' }, 'v1.30.3', known);
+  expect(figures?.sent).toMatch(/ kB$/);
+  expect(cheaper.find(({ name }) => name === 'resourceVersion0')?.sent).toBe(figures?.sent);
+});

@@ -13,7 +13,7 @@ import { displayName } from '#engine/kube/resources/suggest';
 import { TRIGGERS } from '#lsp/language/completion';
 import { QueryFile } from '#selectors/language/query/queryFile';
 import { namespace, object, startFakeCluster } from '#test/apiServer/fakeCluster';
-import { startClient } from '#test/processes/lspClient';
+import { query, startClient } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
 import {
   APPS,
@@ -270,6 +270,10 @@ describe('offers on a cluster', () => {
       ...SERVED.map(qualifiedName),
       'widgets.example.com',
     ]);
+
+    // An API server lists no keys, so the advice is not to quote the word.
+    const { problems } = await client.request('etcdList/check', query({ resource: 'xyzzy.io' }));
+    expect(problems[0]?.message).toBe('There is no resource "xyzzy.io": check its spelling.');
   });
 
   it('have the same built-in resources in a URL', async () => {

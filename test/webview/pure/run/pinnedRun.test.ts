@@ -17,6 +17,8 @@ import {
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterDone } from '../../../../webview/panel/run/runEvents';
+import { initialState } from '../../../../webview/panel/state';
+import { Pinned } from '../../../../webview/panel/views/run/pinned';
 import * as data from '../../support/data';
 import * as plans from '../../support/plans';
 import { servedDone, workedOut } from '../../support/served';
@@ -163,4 +165,16 @@ it.each([
     kind: one ? { one, many: '' } : null,
   };
   expect(listSameResource(pods, other, [])).toBe(isSame);
+});
+
+it.each([
+  ['pods', '', 'The pinned run returned 100 objects, and this one 7.'],
+  ['pods', 'next', 'not compared, because one was stopped or has more to read.'],
+  ['services', '', 'not compared, because they list different resources.'],
+])('says above a pin of pods how %s with the token "%s" compare', (resource, token, text) => {
+  const pinned = figuresOf(onEtcd({ returned: 100 }));
+  const run = { ...onEtcd({ returned: 7, continue: token }), query: { ...emptyQuery, resource } };
+  const view = Pinned({ state: { ...initialState(), pinned, run }, controller: {} as never });
+  const lead: unknown = expect.stringMatching(`${text}$`);
+  expect(view?.props).toHaveProperty('children.0.props.children', lead);
 });

@@ -510,6 +510,11 @@ it('drops a note of progress when the list ends, and keeps the other notes', () 
   expect(ended).toMatchObject({ progressNote: undefined, notices: ['found'] });
 });
 
+it('keeps the note on mixed revisions apart, so that a watch can end it', () => {
+  const notice = event(0, { kind: 'notice', text: 'mixed', mixesRevisions: true });
+  expect(afterEvents(fresh(), [notice])).toMatchObject({ revisionsNote: 'mixed', notices: [] });
+});
+
 it('shows a note once, although each page brings it', () => {
   const notices = [0, 1].map((seq) => event(seq, { kind: 'notice', text: 'old' }));
   expect(afterEvents(fresh(), notices).notices).toEqual(['old']);
