@@ -32,7 +32,10 @@ it.each<[string, ConnectionStatus, number]>([
   ['the banner', data.connected('a.db'), 0],
 ])('opens the new file from %s, and repeats only a list: %#', async (place, status, lists) => {
   const store = new Store({ ...initialState(), status: data.connected(), trouble: failure });
-  const connect = vi.fn(() => Promise.resolve(store.dispatch({ type: 'status', status })));
+  const connect = vi.fn(() => {
+    store.dispatch({ type: 'status', status });
+    return Promise.resolve();
+  });
   const startAgain = vi.fn();
   const controller = { store, connect, lists: { startAgain } } as unknown as Controller;
   const view =
