@@ -165,6 +165,10 @@ describe('an unfinished list from the cache', () => {
     expect(laterPages(0.15).at(-1)).toMatch(/30 pages take about 15 min: expect 410 Gone\.$/);
   });
 
+  it('does not warn of 410 Gone if its few pages end in time', () => {
+    expect(laterPages(0.025)).toEqual([expect.stringContaining('5 pages')]);
+  });
+
   it('overrules a sample with fewer matches', () => {
     expect(laterPages(0.001)).toEqual([
       expect.stringContaining('Any further objects follow only if the client sends'),

@@ -199,6 +199,15 @@ describe('a long past', () => {
     expect(await searchIn(50_001, agreed)).toEqual(['tooMany', 500 + 5000]);
   });
 
+  it('of the whole root is tried in part first, since its rereads may pass the limit', async () => {
+    const all = { confirmed: true, limit: Infinity };
+    expect(await searchIn(20_000, all)).toEqual([undefined, 20_000]);
+    expect(await searchIn(20_000, { ...all, isWholeRoot: true })).toEqual([
+      undefined,
+      5000 + 20_000,
+    ]);
+  });
+
   it('is not offered for the earlier objects of an existing key', async () => {
     expect(await searchIn(1000, { ...existing, ...answer(true) })).toEqual(['earlierObjects', 500]);
     expect(await searchIn(9, { ...existing, ...answer(true) }, LARGE)).toEqual([
