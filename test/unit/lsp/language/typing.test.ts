@@ -226,6 +226,16 @@ it.each([
   expect((await offers(text, 'yamlQuery'))[0]).toBe(first);
 });
 
+it.each([
+  ['resource: ‸', true],
+  ['resource: pods\nfollow: ‸', true],
+  ['resource: pods\nnamespace: ‸', false],
+])('lets Enter fill a gap of a query only if it cannot stay empty: %j', async (marked, fills) => {
+  const { list } = await startEditor(false);
+  const [first] = (await list('yamlQuery', marked)).items;
+  expect(first?.preselect === true).toBe(fills);
+});
+
 it('does not offer to drop the group that was typed after a resource', async () => {
   const { offers } = await startEditor(false);
   expect(await offers('kubectl get deployments.apps')).not.toContain('kubectl get deployments');

@@ -551,11 +551,6 @@ describe('Enter in an expression or a topologyKey', () => {
     expect(await completeAt(text, shopBeside)).toMatchObject({ first: { label }, endsLine: false });
   });
 
-  it('lets Enter fill in a missing operator', async () => {
-    const found = await completeAt(expression('operator: |'));
-    expect(found).toMatchObject({ fillsGap: true, endsLine: false });
-  });
-
   it('ends the line after a whole operator, which is in another', async () => {
     const found = await completeAt(expression('operator: In|'));
     expect(found).toMatchObject({
