@@ -119,6 +119,17 @@ it("ranks by the API server's work, and says what it did not compare", () => {
   ]);
 });
 
+it('names the server and its nearest version, also after a list of every kind', () => {
+  const everyKind = row(1, '/registry/', onServer({ is: 'unknown', why: 'notKept' }, ''));
+  const yours = { ...pods.plan!.yours!, version: '1.99', answersAs: '1.34' };
+  const named = row(5, 'pods', { yours });
+  expect(leaders(named)).toEqual([expect.stringContaining('1.99'), FOR_SERVER, expect.any(String)]);
+  expect(leaders(everyKind, named)).toEqual([
+    ...leaders(named),
+    'No figure, so not compared: line 1',
+  ]);
+});
+
 it('ranks by our run, and names no server, if none could send any of the lists', () => {
   expect(leaders(prefix)).toEqual(['Most keys from etcd: line 9, /app/, 900 for 2 rows']);
 });
