@@ -1,6 +1,15 @@
 /** What a list of every kind on a context has covered. `wording/kindsText.ts` words it. */
 import * as v from 'valibot';
-import { listOf, number, oneOf, record, text, texts, type TypeOf } from '../messages/schema';
+import {
+  listOf,
+  number,
+  oneOf,
+  record,
+  text,
+  texts,
+  trueOrAbsent,
+  type TypeOf,
+} from '../messages/schema';
 
 /** In the order in which they are named. */
 export const GAP_REASONS = [
@@ -34,6 +43,8 @@ export const KindsSearched = record({
   computed: texts(Infinity),
   /** How many kinds have no namespace, if the list has one. */
   clusterScoped: number,
+  /** A search for text saw only the metadata of Secrets. */
+  secretsAsMetadata: v.exactOptional(trueOrAbsent),
   /** The list's namespace, if no object was found and the server says that it does not exist. */
   missingNamespace: v.exactOptional(text()),
 });

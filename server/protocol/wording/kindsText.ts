@@ -54,6 +54,7 @@ export function coverageText(record: KindsSearched): string {
   const searched = `searched ${searchedText(record)}`;
   const more = `all namespaces would add ${thousands(clusterScoped)} more, such as ClusterRoles`;
   const parts = clusterScoped > 0 ? [`${searched} of this namespace`, more] : [searched];
+  if (record.secretsAsMetadata) parts.push('in Secrets, only the metadata is searched');
   if (computed.length > 0) {
     parts.push(`left out, since they cannot be watched: ${cellText(computed.join(', '))}`);
   }

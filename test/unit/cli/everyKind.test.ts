@@ -85,7 +85,7 @@ describe('the rows', () => {
     expect(lines[0]).toMatch(/^NAMESPACE +KIND +NAME/);
     expect(lines[3]).toMatch(/^dock +ConfigMap +pr-9-far/);
     expect(lines[5]).toMatch(/^ +Node +pr-9-node/);
-    expect(stderr).toMatch(/^note: searched all 12 kinds$/m);
+    expect(stderr.match(/^note: .*/gm)).toEqual(['note: searched all 12 kinds']);
   });
 
   it.each([
@@ -103,6 +103,7 @@ describe('the rows', () => {
     expect(lines).toEqual(['configmap/other', 'ledger.red.example.com/pr-9']);
     expect(stderr).toContain('it sent 6 whole objects, and we kept 2.');
     expect(stderr).not.toContain('of metadata');
+    expect(stderr).toContain('; in Secrets, only the metadata is searched\n');
   });
 
   it.each([
@@ -353,8 +354,10 @@ describe('Secrets', () => {
     expect([other.code, other.stderr.includes('--show-secrets')]).toEqual([0, false]);
   });
 
-  it('are printed whole with --show-secrets', async () => {
-    const { stdout, code } = await (await cluster()).get(`${PREVIEW} -o yaml --show-secrets`);
+  it('are searched and printed whole with --show-secrets', async () => {
+    const flags = `${PREVIEW} --contains password -o yaml --show-secrets`;
+    const { stdout, stderr, code } = await (await cluster()).get(flags);
+    expect(stderr).not.toContain('only the metadata');
     expect([code, stdout]).toEqual([0, expect.stringMatching(PASSWORD)]);
   });
 });

@@ -53,7 +53,7 @@ export class Refusals {
   track(get: GetPath, isAutomatic: boolean): GetPath {
     const { byPath, clock, forget, beforeRead } = this;
     return async function* (url, options) {
-      await beforeRead?.();
+      if (!options?.isFollowUp) await beforeRead?.();
 
       // Watching and listing are separate permissions.
       if (options?.onStream) {

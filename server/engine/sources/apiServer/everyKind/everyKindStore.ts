@@ -62,7 +62,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
 
   private async search(hooks: ListHooks<StoredValue>): Promise<KindsSearched> {
     const { reader, progress } = this;
-    const { namespace } = this.list.request;
+    const { namespace, contains } = this.list.request;
     const { kinds, failedGroups, ...leftOut } = await findKinds(reader.get, namespace);
     const gaps = new Gaps();
     for (const [group, error] of failedGroups) gaps.add('groups', group, reasonOf(error));
@@ -89,6 +89,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
       searched,
       gaps: gaps.all,
       ...leftOut,
+      ...(contains && !reader.isWhole({ name: 'secrets' }) && { secretsAsMetadata: true }),
       ...(isMissing && { missingNamespace: namespace }),
     };
   }

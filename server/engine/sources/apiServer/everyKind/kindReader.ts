@@ -35,7 +35,7 @@ export class KindReader {
   readonly get: GetPath = (path, options) => this.counted(path, options, () => undefined);
 
   /** Whether the kind is fetched as whole objects. Secrets are only if the user wants their values. */
-  isWhole({ name }: ListTarget): boolean {
+  isWhole({ name }: Pick<ListTarget, 'name'>): boolean {
     const { metadataOnly = false, showsSecrets = false } = this.wanted;
     if (name === 'secrets') return showsSecrets && !metadataOnly;
     return !metadataOnly || Boolean(this.request.contains);
@@ -48,7 +48,7 @@ export class KindReader {
 
     // That one kind is deprecated does not concern a list of all.
     const get: GetPath = (path, options) =>
-      this.counted(path, { ...options, onWarning: () => undefined }, onArrival);
+      this.counted(path, { ...options, isFollowUp: true, onWarning: () => undefined }, onArrival);
 
     // Many kinds refuse a selector on the namespace, so only we apply that.
     const { fieldSelector: fields, limit, isChunkSize } = this.request;

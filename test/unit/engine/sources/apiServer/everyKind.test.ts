@@ -1,6 +1,6 @@
 /** The requests of a list of every kind: how many run at once, what they hold, and how they end. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { systemClock } from '#common/time/clock';
 import type { ListEngine } from '#engine/lists/prepare';
@@ -124,6 +124,14 @@ it('runs eight requests at a time, and reports how many kinds are done', async (
   expect(reports.map(({ kinds }) => kinds?.done)).toEqual([...ALL.keys(), 33]);
   expect(reports.filter(({ done }) => done)).toMatchObject([{ n: 36, rows: 33 }]);
   expect(reports.at(-1)?.form, 'the server sent whole objects').toBeUndefined();
+});
+
+it('checks the kubeconfig for the discovery, and not for each kind', async () => {
+  const { source, list, discovered } = server();
+  const checkCredentials = vi.fn(() => Promise.resolve());
+  Object.assign(source.client, { checkCredentials });
+  await list();
+  expect(checkCredentials).toHaveBeenCalledTimes(discovered.length);
 });
 
 it('goes on asking while one kind is slow', async () => {
