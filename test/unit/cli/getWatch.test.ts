@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
+import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { runCommand } from '#test/processes/inProcess';
 import { PATIENT, runningWatch } from './runningWatch';
 
@@ -44,14 +45,18 @@ describe('get --watch', () => {
   });
 
   it('has no note on a pinned revision, since it goes on to later ones', async () => {
-    const { store, env, watch } = await cluster();
-    const words = `secrets --chunk-size=2 --resource-version=${store.revision}`;
-    const listed = await runCommand(['get', ...words.split(' ')], { env });
-    expect(listed.stderr).toContain('For newer data');
+    // The refusal ends the command after its list.
+    const { kubeconfig } = await startFakeCluster([pod('web', {})], {}, ({ searchParams }) =>
+      searchParams.has('watch') ? [403, { kind: 'Status', code: 403 }] : undefined,
+    );
+    const list = ['get', 'pods', '-A', '--chunk-size=2', '--resource-version=1'];
+    const get = (...flags: string[]) =>
+      runCommand([...list, ...flags, `--kubeconfig=${kubeconfig}`]);
+    expect((await get()).stderr).toContain('For newer data');
 
-    const { stderr, interrupt } = await watch(`${words} -w`);
-    await interrupt();
-    expect(stderr()).not.toContain('For newer data');
+    const { stdout, stderr } = await get('-w');
+    expect(stdout).toContain('web');
+    expect(stderr).not.toContain('For newer data');
   });
 
   it.each(['json', 'yaml', 'ndjson'])('masks Secrets in %s until asked', async (form) => {
