@@ -93,6 +93,6 @@ describe.each([
     expect(planText(state.run!)).toBe(LAST_PLAN);
     expect(state.view).toEqual(before.run.entry.view);
     expect(figureTexts(state.pinned!)).toEqual(['4 requests', '12 keys', '2.0 kB']);
-    expect(savedState(state)).toEqual(before);
+    expect(savedState(state)).toEqual({ ...before, namedAt: 0 });
   });
 });
