@@ -100,7 +100,7 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
     for (const { stdout } of results) expect(stdout).toMatch(PASSWORD);
   });
 
-  it.each(['-n press', '-A -l app', '-n press --contains rack-2'])(
+  it.each(['-n press', '-A -l app', '-A -l app --contains rack-2'])(
     'names the same objects of every kind with %s',
     async (flags) => {
       const [etcd, saved, served] = await onAll(`get /registry/ ${flags} -o name`);
