@@ -289,7 +289,7 @@ describe('a context', () => {
 
   it.each([
     { labelSelector: 'a in (' },
-    { resource: '/registry/' },
+    { resource: '/registry/pods/' },
     { readMode: 'stream' },
     { skipUnreadable: true },
     { serveFrom: 'watchCache' },
