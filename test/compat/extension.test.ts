@@ -727,6 +727,10 @@ describe("the state of the panel's tab", () => {
     expect(open(saved).run?.total).toEqual(total);
   });
 
+  it('of 1.9.0 restores the time of the last rename that its runs have followed', () => {
+    expect(open({ ...panelStates['1.8.0'], namedAt: 2000 })).toMatchObject({ namedAt: 2000 });
+  });
+
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {
     expect(open({ ...panelStates['1.3.0'], isPinAutomatic })).toMatchObject({ isPinAutomatic });
   });
