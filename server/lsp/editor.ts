@@ -29,11 +29,6 @@ export class Editor {
     return completion?.completionItem?.snippetSupport === true;
   }
 
-  /** Whether the editor started with such a folder. Any extension may provide a file system. */
-  hasFolderWithScheme(scheme: string): boolean {
-    return (this.declared.workspaceFolders ?? []).some(({ uri }) => uri.startsWith(`${scheme}:`));
-  }
-
   /** The paths of the workspace's local folders, or else of the editor's root. */
   async folders(): Promise<string[]> {
     const { capabilities, workspaceFolders: initial } = this.declared;

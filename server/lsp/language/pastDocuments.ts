@@ -7,28 +7,14 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { decodeText } from '#common/files/decodedText';
 import { localPath, withParents } from '#common/files/localPath';
 import { readAtOnce } from '#common/files/manifestFiles';
-import { objectScheme } from '#protocol/messages/storedObject';
-import type { Editor } from '../editor';
 import { WORKSPACE_LIMITS } from './workspaceFiles';
 
-/** The URI schemes that we check. Editors and extensions use any number of others for old versions. */
-const CURRENT_SCHEMES: ReadonlySet<string> = new Set([
-  'file',
-  // Unsaved text. `buffer` is Sublime Text's.
-  'untitled',
-  'buffer',
-  'vscode-notebook-cell',
-  // Remote and virtual workspaces.
-  'vscode-remote',
-  'vscode-vfs',
-  'vsls',
-  'github',
-  'ssh',
-  'sftp',
-  // Stored objects: ours, and those of the Kubernetes extension.
-  objectScheme,
-  'k8smsx',
-]);
+/**
+ * The URI schemes of old versions, in VS Code and in common extensions for version control. We check
+ * any other, since editors use many for remote files, and silence would pass for a clean file.
+ */
+const OLD_VERSION =
+  /^(?:git|gitlens|git-graph|review|pr|hg|svn|vscode-local-history|showModifications|conflictResolution):/;
 
 interface OpenFile {
   readonly document: TextDocument;
@@ -43,15 +29,10 @@ export class PastDocuments {
   private readonly files = new Map<string, OpenFile>();
 
   /** `onChanged` is called when the answer of `has` changes for an open document. */
-  constructor(
-    private readonly editor: Pick<Editor, 'hasFolderWithScheme'>,
-    private readonly onChanged: (document: TextDocument) => void,
-  ) {}
+  constructor(private readonly onChanged: (document: TextDocument) => void) {}
 
   has(uri: string): boolean {
-    const scheme = uri.replace(/:.*/s, '');
-    const isCurrent = CURRENT_SCHEMES.has(scheme) || this.editor.hasFolderWithScheme(scheme);
-    return this.files.get(uri)?.isPast ?? !isCurrent;
+    return this.files.get(uri)?.isPast ?? OLD_VERSION.test(uri);
   }
 
   /** Call it when a document is opened or changed. */

@@ -89,7 +89,7 @@ const checksClosedFiles = (parts: LanguageParts): boolean =>
 /** Creates the checkers, and lets each refresh those that depend on it. */
 function createCheckers(port: Connection, parts: CheckerParts): Checkers {
   const { editor, worker, stored, mayReadKustomizations, readWorkspace, onPublished } = parts;
-  const past = new PastDocuments(editor, (document) => {
+  const past = new PastDocuments((document) => {
     stopChecking(checkers, document.uri);
     startChecking(checkers, document);
     void cluster.readFor(document);

@@ -122,6 +122,9 @@ it.each([
   ['untitled:Untitled-1', 1],
   ['vscode-vfs://host/typo.yaml', 1],
   ['github:/typo.yaml', 1],
+  ['scp://host/typo.yaml', 1],
+  ['oil-ssh://host/typo.yaml', 1],
+  ['zipfile:///shop.zip::typo.yaml', 1],
 ])('finds in the document %s %i errors', async (uri, errors) => {
   const { editor } = await start({});
   await editor.open('typo.yaml', INVALID, uri);
