@@ -392,3 +392,14 @@ it.each([
   const { stderr, code } = await (await cluster()).run('run', file);
   expect([code, stderr]).toEqual([2, expect.stringContaining(advice)]);
 });
+
+it('runs "list all" in a query file if a custom resource has that short name', async () => {
+  const file = join(tempFolder({ 'all.etcdlist': 'list all -n shop' }), 'all.etcdlist');
+  const ledgers = { name: 'ledgers', kind: 'Ledger', namespaced: true, verbs: ['list'] };
+  const body = { resources: [{ ...ledgers, shortNames: ['all'] }] };
+  const { run } = await cluster(
+    answering(/^\/apis\/red\.example\.com\/v1$/, { status: 200, body }),
+  );
+  const { lines, code } = await run('run', file, '--output=name');
+  expect([code, lines]).toEqual([0, ['ledger.red.example.com/pr-9']]);
+});

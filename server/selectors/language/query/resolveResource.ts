@@ -71,7 +71,7 @@ export interface ResolvedResource {
   readonly target: SelectorTarget;
 }
 
-/** Looks up a resource as kubectl names it. Undefined, with a diagnostic, if the name is empty or `all`. */
+/** Looks up a resource as kubectl names it. Undefined, with a diagnostic, if the name is empty. */
 export function resolveKubectlResource(
   { text, anchor }: OptionValue,
   options: QueryFileOptions,
@@ -92,12 +92,6 @@ export function resolveKubectlResource(
   const custom = findCustomResource(word, found?.resource, options);
   if (custom !== undefined) return customResourceOf(custom, found?.version ?? '');
   if (found !== undefined) return unverifiedResource(word, qualifiedName(found.resource));
-
-  if (word === 'all') {
-    const message = `${ALL_IS_NOT_ALL}. For every kind, list the prefix ${EVERY_KIND}.`;
-    diagnostics.push(diagnostic('query', message, anchor));
-    return undefined;
-  }
 
   diagnostics.push(unknownResourceDiagnostic(text, options));
   return unverifiedResource(word, word);
@@ -192,6 +186,12 @@ export function nearestQueryResources(
 }
 
 function unknownResourceDiagnostic(word: MappedText, options: QueryFileOptions): Diagnostic {
+  // This is no error either, since a custom resource may have that short name.
+  if (word.text === 'all') {
+    const message = `${ALL_IS_NOT_ALL}. For every kind, list the prefix ${EVERY_KIND}.`;
+    return diagnostic('unknown-resource', message, documentSpan(word));
+  }
+
   const names = options.suggests === false ? [] : nearestQueryResources(word.text, options);
   const hint = names.length === 0 ? '' : `: ${nearestText(names)}`;
   const fixes = changeFixes(names, (name) => replaceValue(word, name));
