@@ -17,6 +17,8 @@ interface Stored {
   readonly type: string;
   readonly small: number;
   readonly large: number;
+  /** Small objects behind the large ones. */
+  readonly smallAfter?: number;
 }
 
 /** A server builds a page before it sends any of it, so a page counts in full once it is asked for. */
@@ -28,7 +30,7 @@ class LargeShop {
   private readonly names: string[];
 
   constructor(private readonly stored: Stored) {
-    const length = stored.small + stored.large;
+    const length = stored.small + stored.large + (stored.smallAfter ?? 0);
     this.names = Array.from({ length }, (_, i) => `item-${String(i).padStart(5, '0')}`);
   }
 
@@ -37,7 +39,7 @@ class LargeShop {
   }
 
   reply(url: URL): Reply {
-    const { type, small } = this.stored;
+    const { type, small, large } = this.stored;
     const [apiVersion, kind = ''] = type.split(' ');
     if (!url.pathname.endsWith(`/shop/${pluralOf(kind)}`)) return this.rest.reply(url);
 
@@ -48,13 +50,14 @@ class LargeShop {
     const limit = Number(url.searchParams.get('limit') ?? Infinity);
     const from = this.names.filter((name) => name < start).length;
     const names = this.names.slice(from, from + limit);
+    const isLarge = (i: number): boolean => from + i >= small && from + i < small + large;
     this.limits.push(limit);
-    this.built.push(names.filter((_, i) => from + i >= small).length);
+    this.built.push(names.filter((_, i) => isLarge(i)).length);
     if (this.totalMb > MAX_SENT_MB) return refusal(400, 'BadRequest');
 
     const items = names.map((name, i) => ({
       ...object(type, name),
-      note: from + i < small ? '' : LARGE_TEXT,
+      note: isLarge(i) ? LARGE_TEXT : '',
     }));
     const left = this.names.length - from - names.length;
     const more = left > 0 && { continue: tokenAt(`${names.at(-1)}\0`), remainingItemCount: left };
@@ -115,11 +118,17 @@ it('a check that the user started reads all of that kind', async () => {
   expect(totalMb).toBe(24);
 });
 
-it("MCP's usage stops once it expects over 48 MiB", async () => {
+it("MCP's usage stops before it reads over 48 MiB", async () => {
   const usage = tool('usage', { resource: 'configmaps', namespace: 'shop' });
   const { shown, totalMb } = await read(configMaps(40, 150), usage);
   expect(shown).toContain('asks before it reads about');
-  expect(totalMb).toBe(20);
+  expect(totalMb).toBe(40);
+});
+
+it("MCP's usage measures a small resource whose first objects are large", async () => {
+  const usage = tool('usage', { resource: 'configmaps', namespace: 'shop' });
+  const { shown } = await read({ ...configMaps(0, 15), smallAfter: 200 }, usage);
+  expect(shown).toContain('215 objects');
 });
 
 const measure = (more: object): Step => ask('etcdList/measure', inShop({ limit: '', ...more }));
