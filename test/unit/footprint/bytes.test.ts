@@ -125,10 +125,12 @@ it("MCP's usage stops before it reads over 48 MiB", async () => {
   expect(totalMb).toBe(40);
 });
 
-it("MCP's usage measures a small resource whose first objects are large", async () => {
-  const usage = tool('usage', { resource: 'configmaps', namespace: 'shop' });
-  const { shown } = await read({ ...configMaps(0, 15), smallAfter: 200 }, usage);
-  expect(shown).toContain('215 objects');
+it.each([
+  ['usage', command('usage configmaps -n shop')],
+  ["MCP's usage", tool('usage', { resource: 'configmaps', namespace: 'shop' })],
+])('%s measures a small resource whose first objects are large', async (_, usage) => {
+  const { shown } = await read({ ...configMaps(0, 15), smallAfter: 400 }, usage);
+  expect(shown).toContain('415 objects');
 });
 
 const measure = (more: object): Step => ask('etcdList/measure', inShop({ limit: '', ...more }));
