@@ -727,6 +727,18 @@ describe("the state of the panel's tab", () => {
     expect(open(saved).run?.total).toEqual(total);
   });
 
+  it('of 1.9.0 restores what a list of every kind has covered', () => {
+    const { run, ...state } = panelStates['1.2.0 on a context'];
+    const gaps = [
+      { why: 'failed', message: 'not kept', kinds: ['pods'], groups: ['a.example.com'] },
+    ];
+    const kinds = { searched: 8, gaps, computed: [], clusterScoped: 3, secretsAsMetadata: true };
+    const total = { ...run.entry.total, kinds };
+    const pages = run.entry.pages.map((page) => ({ ...page, kinds: { done: 1, total: 9 } }));
+    const saved = { ...state, run: { entry: { ...run.entry, total, pages } } };
+    expect(savedState(open(saved)).run?.entry).toMatchObject({ total, pages });
+  });
+
   it('of 1.9.0 restores the time of the last rename that its runs have followed', () => {
     expect(open({ ...panelStates['1.8.0'], namedAt: 2000 })).toMatchObject({ namedAt: 2000 });
   });

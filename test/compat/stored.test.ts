@@ -415,18 +415,24 @@ describe('keys that are not UTF-8', () => {
   });
 });
 
+const storedPod = {
+  key: utf8('/registry/pods/shop/web'),
+  value: utf8('{}'),
+  lease: 0n,
+  createRevision: 2n,
+  modRevision: 2n,
+  version: 1n,
+};
+
 it.each([
   ['one cluster', 1n, contract.exitCodes.done],
   ['different clusters', 2n, contract.exitCodes.failed],
 ])('doctor tells whether two endpoints are of %s', async (_, secondCluster, wanted) => {
-  const revisions = { createRevision: 2n, modRevision: 2n, version: 1n };
-  const pod = { key: utf8('/registry/pods/shop/web'), value: utf8('{}'), lease: 0n, ...revisions };
-
   async function startMember(clusterId: bigint, memberId: bigint): Promise<string> {
     const header = { clusterId, memberId, revision: 2n, raftTerm: 1n };
     const etcd = await startFakeEtcd({
       status: () => ({ header, version: '3.6.4', leader: 1n }),
-      range: () => ({ header, kvs: [pod], count: 1n }),
+      range: () => ({ header, kvs: [storedPod], count: 1n }),
     });
     onTestFinished(() => etcd.stop());
     return etcd.endpoint;
@@ -438,24 +444,29 @@ it.each([
 });
 
 it.each([
-  ['the same revision', 7n, contract.exitCodes.done],
-  ['different revisions', 8n, contract.exitCodes.failed],
-])('probe tells whether two members have %s after the same writes', async (_, second, wanted) => {
-  async function startMember(memberId: bigint, revision: bigint): Promise<string> {
-    const header = { clusterId: 1n, memberId, revision, raftTerm: 1n };
-    const indexes = { raftIndex: 50n, raftAppliedIndex: 50n };
-    const etcd = await startFakeEtcd({
-      status: () => ({ header, version: '3.6.4', leader: 1n, ...indexes }),
-      range: () => ({ header }),
-    });
-    onTestFinished(() => etcd.stop());
-    return etcd.endpoint;
-  }
+  ['probe', 'the same revision', 7n, contract.exitCodes.done],
+  ['probe', 'different revisions', 8n, contract.exitCodes.failed],
+  ['doctor', 'the same revision', 7n, contract.exitCodes.done],
+  ['doctor', 'different revisions', 8n, contract.exitCodes.failed],
+])(
+  '%s finds that two members have %s after the same writes',
+  async (command, _, second, wanted) => {
+    async function startMember(memberId: bigint, revision: bigint): Promise<string> {
+      const header = { clusterId: 1n, memberId, revision, raftTerm: 1n };
+      const indexes = { raftIndex: 50n, raftAppliedIndex: 50n };
+      const etcd = await startFakeEtcd({
+        status: () => ({ header, version: '3.6.4', leader: 1n, ...indexes }),
+        range: () => ({ header, kvs: [storedPod], count: 1n }),
+      });
+      onTestFinished(() => etcd.stop());
+      return etcd.endpoint;
+    }
 
-  const endpoints = await Promise.all([startMember(1n, 7n), startMember(2n, second)]);
-  const { code, stderr } = await cli.run(['probe', `--endpoints=${endpoints.join()}`]);
-  expect(code, stderr).toBe(wanted);
-});
+    const endpoints = await Promise.all([startMember(1n, 7n), startMember(2n, second)]);
+    const { code, stdout, stderr } = await cli.run([command, `--endpoints=${endpoints.join()}`]);
+    expect(code, stdout + stderr).toBe(wanted);
+  },
+);
 
 describe('a user who may read only a prefix outside of the root', () => {
   async function run(...args: string[]) {

@@ -1,0 +1,75 @@
+/** What `get /registry/` on a context prints, and how it says that kinds are missing. */
+import { expect, it } from 'vitest';
+import { GAP_REASONS } from '#protocol/queries/kindsSearched';
+import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
+import { object } from '#test/objects/kubeObjects';
+import { cli } from '#test/processes/cli';
+import { exitCodes } from './contract';
+import { expectShape, words } from './shape';
+import { recordsOf } from './support';
+
+const labels = { app: 'web' };
+const objects = [
+  object('v1 ConfigMap', 'web', {}, { labels }),
+  object('v1 Secret', 'web', undefined, { labels }),
+  object('v1 Service', 'web', {}, { labels }),
+];
+
+async function get(flags: string, override?: Override) {
+  const { kubeconfig } = await startKindsCluster(objects, override);
+  const args = words(`get /registry/ -l app=web --receipt=json ${flags}`);
+  const { code, stdout, stderr } = await cli.run([...args, `--kubeconfig=${kubeconfig}`]);
+  return { code, stdout, receipt: recordsOf(stderr)['apiServer'] };
+}
+
+it('prints the objects of all kinds, and counts the kinds in the receipt', async () => {
+  const { code, stdout, receipt } = await get('-n shop -oname');
+  expect([code, stdout]).toEqual([exitCodes.done, 'configmap/web\nsecret/web\nservice/web\n']);
+  expectShape(receipt, {
+    kinds: { searched: 'number', clusterScoped: 'number', computed: 'array' },
+  });
+  expect(receipt).toMatchObject({ kinds: { gaps: [] } });
+});
+
+it.each([
+  [403, 'Forbidden', { why: 'forbidden' }],
+  [400, 'BadRequest', { why: 'failed', message: expect.any(String) as unknown }],
+])('prints the other rows, and exits with 1, if a kind gets %i', async (status, reason, gap) => {
+  const { code, stdout, receipt } = await get('-n shop -oname', ({ pathname }) =>
+    pathname.endsWith('/configmaps') ? refusal(status, reason) : undefined,
+  );
+  expect([code, stdout]).toEqual([exitCodes.failed, 'secret/web\nservice/web\n']);
+  expect(receipt).toMatchObject({
+    kinds: { gaps: [{ ...gap, kinds: ['configmaps'], groups: [] }] },
+  });
+});
+
+it.each([
+  ['-ojson', exitCodes.failed, ['ConfigMap', 'Service'], [{ why: 'wholeSecrets' }]],
+  ['-ojson --show-secrets', exitCodes.done, ['ConfigMap', 'Secret', 'Service'], []],
+])(
+  'with %s exits with %i, and prints a List without a revision',
+  async (flags, code, kinds, gaps) => {
+    const result = await get(`-n shop ${flags}`);
+    expect(result).toMatchObject({ code, receipt: { kinds: { gaps } } });
+    expect(JSON.parse(result.stdout)).toMatchObject({
+      items: kinds.map((kind) => ({ kind })),
+      metadata: { resourceVersion: '' },
+    });
+  },
+);
+
+it.each([
+  ['-n shop --contains=web', { secretsAsMetadata: true }],
+  ['-n shpo', { missingNamespace: 'shpo' }],
+])('with %s has the kinds %j', async (flags, kinds) => {
+  const { receipt } = await get(`${flags} -oname`, ({ pathname }) =>
+    pathname === '/api/v1/namespaces/shpo' ? refusal(404, 'NotFound') : undefined,
+  );
+  expect(receipt).toMatchObject({ kinds });
+});
+
+it('keeps the reasons for a gap', () => {
+  const released = words('forbidden noAnswer failed throughKubectl wholeSecrets limit');
+  expect(GAP_REASONS).toEqual(expect.arrayContaining([...released]));
+});
