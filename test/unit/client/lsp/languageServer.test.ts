@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { startLanguageServer, type ServerSetup } from '#client/lsp/languageServer';
+import { window } from '#test/vscode/fake';
 
 interface Closing {
   readonly errorHandler: {
@@ -13,9 +14,12 @@ interface Made {
   options?: unknown;
   client?: { error(...given: unknown[]): void };
   readonly errors: unknown[][];
+  readonly requests: Map<string, () => void>;
+  /** The documents whose lenses VS Code was told to ask for again. */
+  readonly refreshed: string[];
 }
 
-const made = vi.hoisted((): Made => ({ errors: [] }));
+const made = vi.hoisted((): Made => ({ errors: [], requests: new Map(), refreshed: [] }));
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
 
@@ -35,6 +39,14 @@ vi.mock('vscode-languageclient/node', () => ({
       made.errors.push(given);
     }
     readonly onNotification = () => undefined;
+    readonly onRequest = (method: string, handler: () => void) =>
+      made.requests.set(method, handler);
+    readonly getFeature = () => ({
+      getProvider: (name: string) =>
+        name.endsWith('.yaml')
+          ? { onDidChangeCodeLensEmitter: { fire: () => made.refreshed.push(name) } }
+          : undefined,
+    });
     readonly onDidChangeState = () => undefined;
     readonly start = () => Promise.resolve();
   },
@@ -76,4 +88,26 @@ it("suppresses the language client's forced error popups", async () => {
     ['Stopping server failed', data, false],
     ['Sending failed', data, undefined],
   ]);
+});
+
+it('refreshes lenses again a second after the last request, as VS Code may drop a refresh', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  await startLanguageServer({} as ServerSetup, {
+    notified: () => undefined,
+    ended: () => undefined,
+  });
+  window.visibleTextEditors = [{ document: 'photo.svg' }, { document: 'service.yaml' }];
+  const requestRefresh = made.requests.get('workspace/codeLens/refresh');
+
+  requestRefresh?.();
+  expect(made.refreshed.splice(0)).toEqual(['service.yaml']);
+
+  vi.advanceTimersByTime(500);
+  requestRefresh?.();
+  vi.advanceTimersByTime(999);
+  expect(made.refreshed.splice(0)).toEqual(['service.yaml']);
+
+  vi.runAllTimers();
+  expect(made.refreshed).toEqual(['service.yaml']);
 });
