@@ -70,6 +70,7 @@ export class Sheet {
   /** The queries that ended without a whole list, unless the user stopped them. */
   private readonly states = new Map<number, 'failed' | 'skipped' | 'not run'>();
   private nextWrite = -Infinity;
+  private delayedWrite: NodeJS.Timeout | undefined;
   private isFinished = false;
   /** A sentence about the queries that were not run; empty for none. */
   private rest = '';
@@ -299,7 +300,12 @@ export class Sheet {
   private write(): boolean {
     const { show, now } = this.parts;
     const begun = now();
-    if (begun < this.nextWrite) return false;
+    clearTimeout(this.delayedWrite);
+    if (begun < this.nextWrite) {
+      // No other write may follow for long, as while a query waits for the user's answer.
+      this.delayedWrite = setTimeout(() => this.writeNow(), this.nextWrite - begun);
+      return false;
+    }
 
     const { lines, links } = this.costs();
     const text = [...lines, resultsText(this.results, begun)].join('\n');

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { GivenQuery } from '#client/panel/bridge';
 import { LastRuns } from '#client/queries/lastRuns';
 import { Lists } from '#client/queries/lists';
@@ -616,6 +616,29 @@ describe('all queries of a file', () => {
     expect(pages[0]?.at(-1)).toMatch(/\n### The rest · /);
     expect(pages[0]?.at(-1)).not.toContain('not run');
     expect(tell).not.toHaveBeenCalled();
+  });
+
+  it('name the query that waits, although it began just after the last write', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { runner, server, pages, bar } = setup();
+    // Unlike the usual check, this one takes no time.
+    server.answers['etcdList/check'] = () => ({ problems: [], unlimited: false });
+    const list = server.answers['etcdList/list'];
+    server.answers['etcdList/list'] = (...given) => {
+      server.answers['etcdList/list'] = untilCancelled;
+      return list?.(...given);
+    };
+
+    const run = runner.all(fileOf(request(), request()));
+    await vi.advanceTimersByTimeAsync(99);
+    expect(pages[0]?.at(-1)).toMatch(/^Running query 1 of 2…/);
+    await vi.advanceTimersByTimeAsync(1);
+    expect(pages[0]?.at(-1)).toMatch(/^Running query 2 of 2…/);
+
+    bar.cancel();
+    await run;
+    expect(vi.getTimerCount()).toBe(0);
   });
 
   it('count the rows that a search kept, and not those that the server sent', async () => {
