@@ -168,8 +168,9 @@ export class Outputs {
     // Watched rows are newer than their list.
     const revision = watch.rows && format !== 'receipt' ? null : run.total?.resourceVersion;
 
-    // A file of rows has no place for the gaps.
-    const mark = lacksKinds(run.total) ? 'incomplete.' : '';
+    // A file of rows has no place for the gaps. Only a list that came to its end reports them.
+    const isUnfinished = listsEveryKind(run) && run.phase !== 'done';
+    const mark = isUnfinished || lacksKinds(run.total) ? 'incomplete.' : '';
     const suggestedName = fileName(resource, namespace, revision ?? null, mark + ending);
     void attempt(this.store, () =>
       this.rpc.call('export', { format, text: write[format](), suggestedName }),

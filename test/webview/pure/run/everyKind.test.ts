@@ -7,7 +7,7 @@ import type { KindsGap } from '#protocol/queries/kindsSearched';
 import { allColumns } from '#protocol/rows/columns';
 import { Controller } from '../../../../webview/panel/controller';
 import { toNdjson } from '../../../../webview/panel/export/exporters';
-import { hasCommand } from '../../../../webview/panel/export/outputs';
+import { hasCommand, Outputs } from '../../../../webview/panel/export/outputs';
 import { emptyQuery, firstExtent } from '../../../../webview/panel/query/query';
 import { didSameJob, figuresOf, runLabel } from '../../../../webview/panel/run/pinnedRun';
 import { hasNextPage, isCutOff, progressOf } from '../../../../webview/panel/run/run';
@@ -17,6 +17,7 @@ import { initialState } from '../../../../webview/panel/state';
 import { Store } from '../../../../webview/panel/store';
 import { rowMenuEntries } from '../../../../webview/panel/views/rows/rowMenu';
 import { announcement } from '../../../../webview/panel/views/run/live';
+import { Pinned } from '../../../../webview/panel/views/run/pinned';
 import * as data from '../../support/data';
 import { FORBIDDEN, kindRows, serveEveryKind } from '../../support/everyKind';
 import { stubFrames } from '../../support/frames';
@@ -96,6 +97,33 @@ it('shows a gap in the footer, to a screen reader, beside a pin and after a relo
   const restored = restoredRun(savedRun(run)!);
   expect(kindsIn(restored.total)).toEqual(kindsIn(run.total));
   expect(rowsText(restored)).toContain('some may be missing');
+});
+
+it('names a gap in either run as the reason not to compare them', async () => {
+  const [partial, whole] = [await listed([FORBIDDEN]), await listed([])];
+  for (const [before, { state, controller }] of [
+    [partial, whole],
+    [whole, partial],
+  ] as const) {
+    const view = Pinned({ state: { ...state, pinned: figuresOf(before.run) }, controller });
+    expect(view?.props).toHaveProperty(
+      'children.0.props.children',
+      'The runs are not compared, because one did not search every kind.',
+    );
+  }
+});
+
+it.each([
+  [resource, 'done', '_registry_.csv'],
+  [resource, 'stopped', '_registry_.incomplete.csv'],
+  [resource, 'failed', '_registry_.incomplete.csv'],
+  ['pods', 'stopped', 'pods.csv'],
+] as const)('exports a list of %s that is %s as %s', async (name, phase, suggestedName) => {
+  const { host, run, state } = await listed([]);
+  const ended = { ...run, phase, query: { ...run.query, resource: name } };
+  const rpc: PanelClient = new PanelClient((message) => host.receive(message), {} as never);
+  new Outputs(new Store({ ...state, run: ended }), rpc).export('csv', { rows: [], columns: [] });
+  await expect.poll(() => host.called('export')).toMatchObject([{ suggestedName }]);
 });
 
 it('exports KIND but no size, under a name that shows a gap', async () => {

@@ -1,5 +1,6 @@
 /** The pinned run beside the current one. */
 import type { VNode } from 'preact';
+import { lacksKinds } from '#protocol/costs/served';
 import {
   apiRequestsText,
   canPin,
@@ -17,6 +18,7 @@ import {
 import { focusById, type ViewProps } from '../view';
 
 const UNEQUAL_WORK = 'The runs are not compared, because one was stopped or has more to read.';
+const MISSED_KINDS = 'The runs are not compared, because one did not search every kind.';
 const OTHER_RESOURCE = 'The runs are not compared, because they list different resources.';
 
 export function Pinned({ state, controller: { store } }: ViewProps): VNode | null {
@@ -27,11 +29,12 @@ export function Pinned({ state, controller: { store } }: ViewProps): VNode | nul
   const ended = canPin(run) ? now : undefined;
   const isOfOtherResource = ended && !listSameResource(pinned.run, ended.run, state.resources);
   const compared = ended && !isOfOtherResource && didSameJob(pinned, ended) ? ended : undefined;
+  const hasMissedKinds = lacksKinds(pinned.run.total) || lacksKinds(run?.total);
   const changes = ended && [
     otherRowsText(pinned, ended),
     ...(compared
       ? [apiRequestsText(pinned, ended), largestReplyText(pinned, ended)]
-      : [UNEQUAL_WORK]),
+      : [hasMissedKinds ? MISSED_KINDS : UNEQUAL_WORK]),
   ];
   const lead = isOfOtherResource ? OTHER_RESOURCE : changes?.filter(Boolean).join(' ');
   const unpin = (): void => {
