@@ -91,7 +91,7 @@ describe.skipIf(noBrowser)("a row's links", () => {
     await panel.button('Show ReplicaSets').waitFor();
   });
 
-  it('runs a fix that says so', async () => {
+  it.each(['click', 'key'])('runs a fix that says so, with one %s', async (how) => {
     const fixes = [{ title: 'List everything', text: '/registry/', runs: true }];
     const problem = {
       field: 'resource',
@@ -108,7 +108,15 @@ describe.skipIf(noBrowser)("a row's links", () => {
       });
     await panel.textbox('resource').fill('all');
     await panel.textbox('resource').blur();
-    await panel.page.getByRole('button', { name: 'List everything' }).click();
+    const button = panel.page.getByRole('button', { name: 'List everything' });
+    if (how === 'click') await button.click();
+    else {
+      await panel.textbox('limit').press('Enter');
+      await panel.page.locator('#resource:focus').waitFor();
+      await button.waitFor();
+      await panel.page.keyboard.press('Control+.');
+    }
+
     await expect
       .poll(() => panel.host.called('list')[1])
       .toMatchObject({ query: { resource: '/registry/' } });

@@ -31,6 +31,21 @@ export function problemsOf(
   return all.filter(({ field }) => fields.includes(field));
 }
 
+/** Applies the first fix of these fields if the key is the one that its button names. */
+export function fixByKey(
+  event: KeyboardEvent,
+  state: PanelState,
+  fields: readonly QueryField[],
+  onFix: ProblemsProps['onFix'],
+): void {
+  if (event.key !== '.' || !(event.ctrlKey || event.metaKey)) return;
+
+  event.preventDefault();
+  const problem = problemsOf(state, fields).find(({ fixes = [] }) => fixes.length > 0);
+  const [fix] = problem?.fixes ?? [];
+  if (problem && fix) onFix(problem.field, fix);
+}
+
 interface ProblemsProps {
   readonly state: PanelState;
   readonly fields: readonly QueryField[];

@@ -24,7 +24,7 @@ import { Connection } from './connection';
 import { historyEntries } from './history';
 import { useKeySuggestions } from './keySuggestions';
 import { Menu } from '../controls/menu';
-import { PhaseHint, Problems, problemOf } from './problems';
+import { fixByKey, PhaseHint, Problems, problemOf } from './problems';
 import { SelectorInput } from './selectorInput';
 import { focusById, type ViewProps } from '../view';
 import type { PanelState } from '../../panelState';
@@ -92,6 +92,7 @@ export function QueryBar(view: ViewProps): VNode {
       }
       onInput={(text) => controller.form.edit({ [field]: text })}
       onEnter={() => void controller.lists.run()}
+      onKeyDown={(event) => fixByKey(event, store.state, ['resource', 'namespace'], fix)}
       onUse={(entered) => void controller.names.offer(`${field}s`, entered)}
       onToggle={setSuggesting}
     />

@@ -4,7 +4,7 @@ import { upperFirst } from '#common/text/sentences';
 import type { SelectorCompletion, SelectorField } from '#protocol/queries/check';
 import { fixEdit } from '../../query/query';
 import { Combobox, type Suggestion } from '../controls/combobox';
-import { problemOf, problemsOf } from './problems';
+import { fixByKey, problemOf, problemsOf } from './problems';
 import type { ViewProps } from '../view';
 import type { PanelState } from '../../panelState';
 
@@ -24,11 +24,8 @@ export function SelectorInput({
   onToggle,
 }: SelectorInputProps): VNode {
   const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key !== '.' || !(event.ctrlKey || event.metaKey)) return;
-
-    event.preventDefault();
-    const [fix] = problemsOf(controller.store.state, [name]).flatMap(({ fixes = [] }) => fixes);
-    if (fix) controller.form.edit(fixEdit(name, fix));
+    const { store, form } = controller;
+    fixByKey(event, store.state, [name], (field, fix) => form.edit(fixEdit(field, fix)));
   };
 
   return (
