@@ -323,7 +323,12 @@ function shownIds(
 ): ReadonlySet<string> {
   const always = essentialColumns(wanted, room.width);
   if (room.isNarrow) return new Set(always);
-  if (choice?.shown) return new Set([...choice.shown, ...askedColumns]);
+
+  if (choice?.shown) {
+    const chosen = new Set([...choice.shown, ...askedColumns]);
+    if (wanted.includes('namespace') && !choice.hidesNamespace) chosen.add('namespace');
+    return chosen;
+  }
 
   let left = room.width;
   const shown = new Set<string>();

@@ -284,6 +284,28 @@ describe.skipIf(noBrowser)('the grid', () => {
       .toEqual([{ resource: 'pods', choice: null }]);
   });
 
+  it('keeps NAMESPACE after a choice in one namespace, until the user hides it', async () => {
+    await show(data.rows(0, 3));
+    const head = panel.page.getByRole('columnheader', { name: 'NAMESPACE', exact: true });
+    const toggle = async (name: string) => {
+      await panel.button('Columns').click();
+      await panel.page.getByRole('menuitemcheckbox', { name, exact: true }).click();
+      await panel.page.keyboard.press('Escape');
+    };
+    const listIn = async (namespace: string) => {
+      await panel.textbox('namespace').fill(namespace);
+      await panel.run();
+    };
+
+    await listIn('web');
+    await head.waitFor({ state: 'detached' });
+    await toggle('AGE');
+    await listIn('');
+    await head.waitFor();
+    await toggle('NAMESPACE');
+    await head.waitFor({ state: 'detached' });
+  });
+
   it('opens an object once: by a click on its name, or a double click anywhere', async () => {
     await show(data.rows(0, 20));
     const opened = () => panel.host.called('openObject').length;

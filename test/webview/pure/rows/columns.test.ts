@@ -32,6 +32,17 @@ describe('the columns of a list', () => {
     expect(wantedColumns(pods, data.rows(0, 3), true)).not.toContain('namespace');
   });
 
+  it.each([
+    [false, {}, ['NAMESPACE', 'NAME']],
+    [true, {}, ['NAME']],
+    [false, { hidesNamespace: true }, ['NAME']],
+  ])('with a chosen NAME, in one namespace (%s) and with %j, shows %j', (isOne, over, shown) => {
+    const wanted = wantedColumns(pods, data.rows(0, 3), isOne);
+    const choice = { shown: ['name'], widths: [], ...over };
+    const room = { width: 2000, isNarrow: false, needs };
+    expect(titles(layoutColumns(pods, wanted, choice, room))).toEqual(shown);
+  });
+
   it('keeps the age in a narrow grid of one namespace, or of a resource without any', () => {
     const rows = data.rows(0, 3);
     const unscoped = rows.map((row) => ({ ...row, namespace: '' }));
@@ -86,7 +97,7 @@ describe('the columns of a list', () => {
       { shown: ['name'], widths: [] },
       { ...room, isNarrow: false },
     );
-    expect(titles(chosen)).toEqual(['NAME', 'FOUND IN']);
+    expect(titles(chosen)).toEqual(['NAMESPACE', 'NAME', 'FOUND IN']);
   });
 
   it('uses the columns and widths that the user chose', () => {

@@ -166,7 +166,10 @@ export class GridColumns {
         act: () => {
           // Never hide the last column: there would be no header left to bring one back with.
           const next = isShown ? others : [...shown, id];
-          if (next.length > 0) this.choose({ widths: [], ...this.choice, shown: next });
+          if (next.length === 0) return;
+
+          const choice = { widths: [], ...this.choice, shown: next };
+          this.choose(id === 'namespace' ? { ...choice, hidesNamespace: isShown } : choice);
         },
       };
     });
