@@ -22,6 +22,7 @@ export const chosenFiles = [
   'test/unit/selectors/language/across/versionsInFolder.test.ts',
   'test/unit/selectors/language/manifest/kustomizeContext.test.ts',
   'test/unit/selectors/language/manifest/kustomizeInEditor.test.ts',
+  'test/unit/lsp/connections/contextConnection.test.ts',
   'test/unit/lsp/connections/contextConnection.slow.test.ts',
   'test/unit/lsp/connections/snapshotConnection.test.ts',
   'test/unit/lsp/language/neededFirst.test.ts',

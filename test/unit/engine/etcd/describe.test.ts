@@ -25,6 +25,12 @@ it.each([
   expect(describeEtcdError(new EtcdError({ code, message, endpoint }))).toContain(text);
 });
 
+it("advises a password if etcd does not know the certificate's user", () => {
+  const denied = { key: utf8('/registry/'), unknownUser: 'admin' };
+  const error = new EtcdError({ code: 'permissionDenied', message: 'denied', endpoint, denied });
+  expect(describeEtcdError(error)).toMatch(/admin.*[Ss]et a user name and password/);
+});
+
 it('advises a newer etcd for RangeStream, and a newer kine on kine', async () => {
   expect(describeEtcdError(noStream)).toContain('RangeStream needs etcd 3.7 or later');
   const { reader } = scriptedEtcd({ streams: [[noStream]] });
