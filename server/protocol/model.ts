@@ -188,8 +188,8 @@ export interface ListColumns {
 export const ColumnChoice = record({
   /** Column names. If absent, shows the columns that fit. */
   shown: v.exactOptional(texts(200, 1000)),
-  /** The user has turned NAMESPACE off. `shown` also lacks it after a choice in one namespace. */
-  hidesNamespace: v.exactOptional(flag),
+  /** The user has not chosen NAMESPACE either way, so a list of several namespaces shows it. */
+  isNamespaceAutomatic: v.exactOptional(flag),
   /** Widths of resized columns, in pixels. */
   widths: listOf(record({ id: text(1000), width: whole(20, 5000) }), 200),
 });

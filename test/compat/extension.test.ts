@@ -355,6 +355,11 @@ describe('data stored by a released version', () => {
     expect(choices.all()).toEqual(storage.globalState['etcdList.columns']);
   });
 
+  it.each([{}, { isNamespaceAutomatic: true }])('reads a choice of columns with %j', (added) => {
+    const choices = { pods: { shown: ['name'], widths: [], ...added } };
+    expect(new ColumnChoices(remembered({ 'etcdList.columns': choices })).all()).toEqual(choices);
+  });
+
   it('reads passwords and passphrases, and can forget them all', async () => {
     const stored = new Map(Object.entries(storage.secretStorage));
     const store = {

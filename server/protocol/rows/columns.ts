@@ -326,7 +326,7 @@ function shownIds(
 
   if (choice?.shown) {
     const chosen = new Set([...choice.shown, ...askedColumns]);
-    if (wanted.includes('namespace') && !choice.hidesNamespace) chosen.add('namespace');
+    if (choice.isNamespaceAutomatic && wanted.includes('namespace')) chosen.add('namespace');
     return chosen;
   }
 

@@ -300,10 +300,25 @@ describe.skipIf(noBrowser)('the grid', () => {
     await listIn('web');
     await head.waitFor({ state: 'detached' });
     await toggle('AGE');
+    await toggle('AGE');
     await listIn('');
     await head.waitFor();
     await toggle('NAMESPACE');
+    await toggle('AGE');
     await head.waitFor({ state: 'detached' });
+  });
+
+  it('keeps NAMESPACE hidden if a stored choice lacks it', async () => {
+    const columnChoices = { pods: { shown: ['name'], widths: [] } };
+    panel = await openPanel(browser, {
+      prepare: (host) => void (host.start = { ...data.start(), columnChoices }),
+    });
+    await panel.run();
+    await panel.button('Columns').click();
+    await panel.page.getByRole('menuitemcheckbox', { name: 'AGE', exact: true }).click();
+    await expect
+      .poll(() => panel.page.getByRole('columnheader').allInnerTexts())
+      .toEqual(['NAME', 'AGE']);
   });
 
   it('opens an object once: by a click on its name, or a double click anywhere', async () => {

@@ -33,9 +33,9 @@ describe('the columns of a list', () => {
   });
 
   it.each([
-    [false, {}, ['NAMESPACE', 'NAME']],
-    [true, {}, ['NAME']],
-    [false, { hidesNamespace: true }, ['NAME']],
+    [false, { isNamespaceAutomatic: true }, ['NAMESPACE', 'NAME']],
+    [true, { isNamespaceAutomatic: true }, ['NAME']],
+    [false, {}, ['NAME']],
   ])('with a chosen NAME, in one namespace (%s) and with %j, shows %j', (isOne, over, shown) => {
     const wanted = wantedColumns(pods, data.rows(0, 3), isOne);
     const choice = { shown: ['name'], widths: [], ...over };
@@ -97,7 +97,7 @@ describe('the columns of a list', () => {
       { shown: ['name'], widths: [] },
       { ...room, isNarrow: false },
     );
-    expect(titles(chosen)).toEqual(['NAMESPACE', 'NAME', 'FOUND IN']);
+    expect(titles(chosen)).toEqual(['NAME', 'FOUND IN']);
   });
 
   it('uses the columns and widths that the user chose', () => {

@@ -168,8 +168,9 @@ export class GridColumns {
           const next = isShown ? others : [...shown, id];
           if (next.length === 0) return;
 
-          const choice = { widths: [], ...this.choice, shown: next };
-          this.choose(id === 'namespace' ? { ...choice, hidesNamespace: isShown } : choice);
+          const wasAutomatic = this.choice?.isNamespaceAutomatic ?? !this.choice?.shown;
+          const isNamespaceAutomatic = wasAutomatic && id !== 'namespace';
+          this.choose({ widths: [], ...this.choice, shown: next, isNamespaceAutomatic });
         },
       };
     });
