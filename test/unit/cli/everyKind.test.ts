@@ -385,6 +385,7 @@ it('counts a repeat after 429, and drops the warnings of single kinds', async ()
 
 it.each([
   ['list all', 'For every kind, list the prefix /registry/.'],
+  ['list ALL', 'For every kind, list the prefix /registry/.'],
   ['kubectl get all', '"list /registry/" for every kind'],
 ])('points from "%s" in a query file to every kind', async (line, advice) => {
   const file = join(tempFolder(), 'all.etcdlist');

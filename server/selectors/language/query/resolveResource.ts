@@ -187,7 +187,7 @@ export function nearestQueryResources(
 
 function unknownResourceDiagnostic(word: MappedText, options: QueryFileOptions): Diagnostic {
   // This is no error either, since a custom resource may have that short name.
-  if (word.text === 'all') {
+  if (word.text.trim().toLowerCase() === 'all') {
     const message = `${ALL_IS_NOT_ALL}. For every kind, list the prefix ${EVERY_KIND}.`;
     return diagnostic('unknown-resource', message, documentSpan(word));
   }
