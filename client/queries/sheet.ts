@@ -155,14 +155,14 @@ export class Sheet {
     options: Pick<QueryListOptions, 'query' | 'follow'>,
     collected: Collected,
   ): Promise<ListDone> {
-    const { lists, token, report, handle } = this.parts;
+    const { lists, token, handle } = this.parts;
     collected.start(options.query);
     this.write();
     const done = await lists.run(
       { ...options, handle },
       (body) => {
         collected.take(body);
-        if (this.write()) report(collected.progress);
+        this.write();
       },
       token,
     );
@@ -296,23 +296,25 @@ export class Sheet {
     return { lines, links: [...toExplain, ...toFile] };
   }
 
-  /** Rewrites the document, throttled to a tenth of the time. Returns whether it wrote. */
-  private write(): boolean {
-    const { show, now } = this.parts;
+  /** Rewrites the document and the progress, throttled to a tenth of the time. */
+  private write(): void {
+    const { show, report, now } = this.parts;
     const begun = now();
     clearTimeout(this.delayedWrite);
     if (begun < this.nextWrite) {
       // No other write may follow for long, as while a query waits for the user's answer.
       this.delayedWrite = setTimeout(() => this.writeNow(), this.nextWrite - begun);
-      return false;
+      return;
     }
 
     const { lines, links } = this.costs();
     const text = [...lines, resultsText(this.results, begun)].join('\n');
     show(this.rest === '' ? text : `${text}\n${this.rest}\n`, links);
 
+    const running = this.results.find(({ isRunning }) => isRunning);
+    if (running) report(running.progress);
+
     // Waiting nine times as long as this write took keeps writing to a tenth of the time.
     this.nextWrite = begun + Math.max(PAUSE_MS, 9 * (now() - begun));
-    return true;
   }
 }

@@ -43,8 +43,9 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
   const warn = vi.fn<(text: string) => void>();
   const tell = vi.fn<RunnerParts['tell']>();
   const marks = { clear: vi.fn(), mark: vi.fn() };
+  const report = vi.fn<Shown['report']>();
   const progress = vi.fn((_: string, work: (shown: Shown) => Promise<void>) =>
-    work({ token: bar.token, report: () => undefined }),
+    work({ token: bar.token, report }),
   );
   const ask = vi.fn(() => Promise.resolve(undefined));
   const connection = { name: 'prod', number: 7, source: connected.source };
@@ -101,6 +102,7 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     tell,
     warn,
     progress,
+    report,
     ask,
     connection,
     clock,
@@ -639,6 +641,25 @@ describe('all queries of a file', () => {
     bar.cancel();
     await run;
     expect(vi.getTimerCount()).toBe(0);
+  });
+
+  it('report the progress of rows that arrive between two writes', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { runner, server, report, bar } = setup();
+    server.answers['etcdList/check'] = () => ({ problems: [], unlimited: false });
+    server.answers['etcdList/list'] = (...given) => {
+      const { listId } = given[0] as ListParams;
+      server.listEvents.fire([{ listId, seq: 0, body: rows[0]! }]);
+      return untilCancelled(...given);
+    };
+
+    const run = runner.all(fileOf(request(), request()));
+    await vi.advanceTimersByTimeAsync(100);
+    expect(report).toHaveBeenLastCalledWith('2 rows · 0 requests');
+
+    bar.cancel();
+    await run;
   });
 
   it('count the rows that a search kept, and not those that the server sent', async () => {
