@@ -26,7 +26,7 @@ it.each([
 });
 
 it("advises a password if etcd does not know the certificate's user", () => {
-  const denied = { key: utf8('/registry/'), unknownUser: 'admin' };
+  const denied = { user: '', key: utf8('/a'), rangeEnd: utf8('/b'), unknownUser: 'admin' };
   const error = new EtcdError({ code: 'permissionDenied', message: 'denied', endpoint, denied });
   expect(describeEtcdError(error)).toMatch(/admin.*[Ss]et a user name and password/);
 });
