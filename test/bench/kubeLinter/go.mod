@@ -1,6 +1,6 @@
 module etcd-list-explorer/test/bench/kubeLinter
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/BurntSushi/toml v1.2.1 // indirect

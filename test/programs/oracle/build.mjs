@@ -9,7 +9,7 @@ export function goMissing() {
 }
 
 /** All programs use this release, so that they share Go's build cache. Go downloads it if needed. */
-const GO_RELEASE = 'go1.27.3';
+const GO_RELEASE = 'go1.27.5';
 
 const env = {
   HOME: homedir(),

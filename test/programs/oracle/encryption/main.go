@@ -1,7 +1,7 @@
 // Writes test/unit/engine/kube/encryption.json: values that Kubernetes' own transformers encrypted, and what
 // they make of each of them under other configurations, keys and damages.
 //
-//	GOTOOLCHAIN=go1.27.3 go run . > ../../../unit/engine/kube/encryption.json
+//	GOTOOLCHAIN=go1.27.5 go run . > ../../../unit/engine/kube/encryption.json
 package main
 
 import (

@@ -1,6 +1,6 @@
 module etcd-list-explorer/test/oracle/versions/v0.32
 
-go 1.26.0
+go 1.27.0
 
 require (
 	k8s.io/apimachinery v0.32.13
