@@ -97,7 +97,8 @@ export default defineConfig({
   test: {
     maxWorkers: availableParallelism(),
     // Compiles a source again only when it has changed since the last run in this folder, once for all projects.
-    experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache },
+    fsModuleCache: true,
+    fsModuleCachePath: moduleCache,
     projects: [
       project('unit', ['test/unit/**/*.test.ts', sweeps], 60, {
         exclude: [...mocking, linux, ...leftOut],

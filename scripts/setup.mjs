@@ -9,9 +9,9 @@ import { fileURLToPath } from 'node:url';
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
 function checkNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
-  console.error(`etcd LIST Explorer needs Node.js 20.19 or newer; this is ${process.version}.`);
+  // We require 26, but refuse only what cannot work: the tests under Wine run on 22.
+  if (Number.parseInt(process.versions.node) >= 22) return;
+  console.error(`etcd LIST Explorer needs Node.js 26 or newer; this is ${process.version}.`);
   process.exit(1);
 }
 

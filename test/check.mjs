@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ensureInstalled, root } from '../scripts/setup.mjs';
 import { BREADTH, BY_NAME, EACH_COMMIT, vsix } from './stages.mjs';
-import { checkNodeForTests } from './support/runner/nodeForTests.mjs';
 import {
   closingLine,
   failureLines,
@@ -135,7 +134,6 @@ const { values, positionals } = readArguments();
 const chosen = choose(positionals, values);
 const seeds = values.all ? chooseSeeds() : undefined;
 if (seeds) console.log(seeds);
-checkNodeForTests();
 ensureInstalled();
 rmSync(join(root, 'build', 'etcd-logs'), { recursive: true, force: true });
 for (const folder of [logs, join(root, 'build', 'reports')]) mkdirSync(folder, { recursive: true });

@@ -3,7 +3,6 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, root, runNode } from '../scripts/setup.mjs';
-import { checkNodeForTests } from './support/runner/nodeForTests.mjs';
 import { closingLine, reportTo } from './support/runner/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/runner/stopwatch.mjs';
 import { v8Flags } from './support/runner/v8Flags.mjs';
@@ -12,8 +11,6 @@ const projects = ['unit', 'mocked', 'page', 'vectors', 'smoke'];
 // `minimal` prints only the failures and the summary.
 const reporters = ['minimal', './test/support/runner/progressReporter.mjs'];
 const report = process.env.ETCD_LIST_REPORT || join(root, 'build', 'reports', 'quick.json');
-
-checkNodeForTests();
 
 const runsAll = process.argv.length === 2;
 

@@ -3,6 +3,7 @@
 // in `after` have ended, if they are in the run. Without `--all`, a stage also gets the variables of `shortened`.
 import { basename, join } from 'node:path';
 import { root } from '../scripts/setup.mjs';
+import { oldestNode } from './install/nodes.mjs';
 import { cacheDir } from './programs/etcd/binaries.mjs';
 import { reportTo } from './support/runner/reports.mjs';
 import { v8Flags } from './support/runner/v8Flags.mjs';
@@ -27,10 +28,9 @@ function tests(name, needs, command, { env, ...options } = {}) {
   });
 }
 
-/** `runtime` is the command that starts Node.js. */
-function vitest(name, needs, args, { runtime = node(), ...options } = {}) {
+function vitest(name, needs, args, options) {
   const command = [
-    ...runtime,
+    ...node(),
     'node_modules/vitest/vitest.mjs',
     'run',
     ...args,
@@ -41,20 +41,15 @@ function vitest(name, needs, args, { runtime = node(), ...options } = {}) {
 
 const projects = (...names) => ['--maxWorkers=1', ...names.map((name) => `--project=${name}`)];
 
-/** The tests whose results depend on the release of Node.js: connections, proxies, timeouts and TLS. */
+/** Tests of the built programs, which VS Code runs on its own Node.js: connections, TLS and each command. */
 const RUNTIME_TESTS = [
   'test/kubectl/',
-  'test/unit/engine/sources/apiServer/client/',
-  'test/unit/engine/sources/apiServer/serverWatch.test.ts',
-  'test/unit/engine/sources/doctor/',
-  'test/unit/engine/etcd/arrivingBytes.test.ts',
-  'test/unit/engine/etcd/connection.test.ts',
-  'test/unit/engine/etcd/tlsErrors.test.ts',
-  'test/unit/cli/tls.test.ts',
-  'test/fault/transport.test.ts',
+  'test/smoke/',
   'test/lsp/tls.test.ts',
+  ...['cli', 'context', 'lint', 'lsp', 'mcp', 'offline'].map(
+    (name) => `test/compat/${name}.test.ts`,
+  ),
 ];
-const onNewestNode = ['.ci/with-node', '26', 'node', ...v8Flags];
 
 const onKubernetes = ['package', 'get-etcd', 'get-kubernetes'];
 const onOtherKubernetes = [...onKubernetes, 'get-other-kubernetes'];
@@ -75,6 +70,7 @@ export const EACH_COMMIT = [
   get('kubernetes'),
   get('control-planes', ['get-kubernetes']),
   get('helm'),
+  get('nodes'),
   get('client-go', ['get-oracle']),
   tests('e2e', [...onKubernetes, 'get-vscode', 'get-helm'], node('test/e2e/run.mjs'), {
     shortened: quick,
@@ -83,7 +79,7 @@ export const EACH_COMMIT = [
     shortened: quick,
   }),
   vitest('large', [], projects('large', 'large-mocked'), { shortened: quick }),
-  tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
+  tests('quick', ['package'], ['npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
   vitest('sweep', ['package', 'get-etcd'], projects('sweep'), { shortened: quick }),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
@@ -94,10 +90,10 @@ export const EACH_COMMIT = [
   vitest('helm', ['package', 'get-helm'], projects('helm'), { shortened: quick }),
   vitest('kubectl', ['package', 'get-kubernetes'], projects('kubectl'), besideKubectl),
   vitest(
-    'newest-node',
-    onKubernetes,
-    [...projects('kubectl', 'unit', 'linux', 'fault', 'lsp'), ...RUNTIME_TESTS],
-    { ...besideKubectl, runtime: onNewestNode },
+    'oldest-node',
+    [...onKubernetes, 'get-nodes'],
+    [...projects('kubectl', 'smoke', 'lsp', 'compat'), ...RUNTIME_TESTS],
+    { ...besideKubectl, env: { TEST_NODE: oldestNode } },
   ),
   vitest('compat', ['package'], projects('compat')),
   vitest('linux', ['package'], projects('linux')),
@@ -110,7 +106,6 @@ export const EACH_COMMIT = [
 
 /** What `--all` adds: other systems, other releases, DuckDB, and the floors of coverage. */
 export const BREADTH = [
-  get('nodes'),
   get('duckdb'),
   get('older-vscode', ['get-vscode']),
   get('older-helm'),
@@ -122,7 +117,7 @@ export const BREADTH = [
     // Windows forbids a file name in the first. The others are in test/wine/leftOut.mts.
     skips: ['cli/lint.slow.test.ts', 'snapshot/snapshotFiles.test.ts', 'audit/log/files.test.ts'],
   }),
-  tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {
+  tests('macos', ['package'], ['.ci/like-macos', 'npm', 'test'], {
     env: quick,
   }),
   stage('coverage', ['package'], ['npm', 'run', 'test:coverage']),

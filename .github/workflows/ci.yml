@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm run check -- lint format
 
@@ -39,7 +39,7 @@ jobs:
     runs-on: ubuntu-latest
     # `.ci/run` installs Debian's packages as root. Tests that kill servers need an init to reap them.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --shm-size=1g
     env:
       TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--all' || '' }}
@@ -89,21 +89,18 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # The bundled packages are devDependencies too, so `--omit=dev` would check nothing.
       - run: npm audit --include=dev
       - run: npm audit --include=dev --prefix scripts/vsce
 
   systems:
-    name: npm test on ${{ matrix.os }} with Node.js ${{ matrix.node }}
+    name: npm test on ${{ matrix.os }}
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [24]
-        include:
-          - { os: ubuntu-latest, node: 22 }
     runs-on: ${{ matrix.os }}
     # Nobody has run the tests on macOS or Windows yet, so these jobs may fail.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
@@ -111,7 +108,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       # A job that times out is cancelled, and that would stop a release. A step only fails.
       - run: npm test
@@ -130,7 +127,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - if: runner.os == 'Linux'
         run: xvfb-run -a -s '-screen 0 1600x1000x24' npm run test:desktop

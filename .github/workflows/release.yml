@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
           package-manager-cache: false
       - run: .ci/release "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
           package-manager-cache: false
       - run: |
           jq -r '.[] | "\(.repository) \(.tag)"' test/corpus/projects.json | while read -r repository tag; do

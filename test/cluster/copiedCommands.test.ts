@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, inject, it, onTestFinished, vi } from 'vitest';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import {
@@ -162,7 +162,7 @@ describe.skipIf(isMissing)('a copied command', () => {
         return form === 'apiPath' ? (await api.get(text)).text : run(text);
       };
 
-      const property = fc.asyncProperty(lists, async ({ extent, ...options }) => {
+      const property = fc.property(lists, async ({ extent, ...options }) => {
         const query = { ...emptyQuery, resource: 'pods', namespace: 'shop', ...options };
         await controller.lists.runGiven({ query, extent });
         const { state } = controller.store;

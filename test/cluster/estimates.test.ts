@@ -119,7 +119,11 @@ it.skipIf(inject('cluster') === undefined)(
 
     const selected = { close: 0, fair: 0, wrong: 0, unknown: 0 };
     const others = { ...selected };
-    for (const list of drawLists(workloads, Number(ESTIMATES_SEED), Number(ESTIMATES_LISTS))) {
+    for (const list of await drawLists(
+      workloads,
+      Number(ESTIMATES_SEED),
+      Number(ESTIMATES_LISTS),
+    )) {
       const token = list.pages === 'second' ? (await send(api, list, '')).token : '';
       const said = await ask(kubeconfig, list, token);
       let real = await measure(api, list, token);

@@ -1,6 +1,6 @@
 /** `lint` of a tree against what `kubectl kustomize` builds from it: the API server's answer, and `lint -`. */
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, inject, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { BUILD_CASES, PEER_CASES } from '#test/lint/overlayCases';
@@ -195,7 +195,9 @@ describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => 
         api.close();
       });
       const results = [];
-      for (const files of fc.sample(randomBuild, BUILDS)) results.push(await compare(api, files));
+      for (const files of await fc.sample(randomBuild, { numRuns: BUILDS })) {
+        results.push(await compare(api, files));
+      }
       const built = results.flatMap((result) => result ?? []);
       expect(built.filter(({ wrong }) => wrong.length > 0)).toEqual([]);
       expect(built.map(({ isValid }) => isValid)).toEqual(expect.arrayContaining([true, false]));
@@ -207,7 +209,7 @@ describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => 
     { timeout: BUILDS * MS_PER_BUILD },
     async () => {
       const found: string[] = [];
-      for (const files of fc.sample(randomBuildWithNodes, BUILDS)) {
+      for (const files of await fc.sample(randomBuildWithNodes, { numRuns: BUILDS })) {
         const root = tempFolder(files);
         const { code, stdout } = await kubectl(cluster!, ['kustomize', join(root, 'overlay')]);
         if (code !== 0) continue;

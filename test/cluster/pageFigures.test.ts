@@ -1,6 +1,6 @@
 /** Every figure about the rest of a list on a context is exact, or called unknown. */
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, inject, it, vi } from 'vitest';
 import { startEtcd } from '#test/etcd/etcdServer';
 import {
@@ -55,35 +55,31 @@ it.skipIf(inject('cluster') === undefined)(
     const seen = new Set<string>();
     let cases = 0;
     await fc.assert(
-      fc.asyncProperty(
-        pagedObjects,
-        pagings,
-        async (objects, { labelSelector, limit, followFrom }) => {
-          const namespace = `n${++cases}`;
-          await create('namespaces', { name: namespace });
-          await Promise.all(
-            objects.map((each, i) =>
-              create(`namespaces/${namespace}/configmaps`, {
-                name: nameAt(i),
-                labels: labelsOf(each),
-              }),
-            ),
-          );
-          const asked = query({
-            resource: 'configmaps',
-            namespace,
-            labelSelector,
-            limit: String(limit),
-          });
-          const matches = objects.flatMap((each, i) =>
-            SELECTORS[labelSelector]!(each) ? nameAt(i) : [],
-          );
-          for (const kind of await expectTruePages(client, asked, followFrom, matches)) {
-            expect(kind).toBe(labelSelector === '' ? 'exact' : 'unknown');
-            seen.add(kind);
-          }
-        },
-      ),
+      fc.property(pagedObjects, pagings, async (objects, { labelSelector, limit, followFrom }) => {
+        const namespace = `n${++cases}`;
+        await create('namespaces', { name: namespace });
+        await Promise.all(
+          objects.map((each, i) =>
+            create(`namespaces/${namespace}/configmaps`, {
+              name: nameAt(i),
+              labels: labelsOf(each),
+            }),
+          ),
+        );
+        const asked = query({
+          resource: 'configmaps',
+          namespace,
+          labelSelector,
+          limit: String(limit),
+        });
+        const matches = objects.flatMap((each, i) =>
+          SELECTORS[labelSelector]!(each) ? nameAt(i) : [],
+        );
+        for (const kind of await expectTruePages(client, asked, followFrom, matches)) {
+          expect(kind).toBe(labelSelector === '' ? 'exact' : 'unknown');
+          seen.add(kind);
+        }
+      }),
       { numRuns: bySize(10, 22), examples: [twoPages(''), twoPages('app')] },
     );
     expect([...seen].sort()).toEqual(['exact', 'unknown']);

@@ -1,5 +1,5 @@
 /** Small Kustomize trees: a workload and its selectors in a base, and the layers that may change them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import type { Files } from '#test/lint/overlayTrees';
 

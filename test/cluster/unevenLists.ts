@@ -1,5 +1,5 @@
 /** Random objects of uneven sizes, and random lists of them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seeded } from '#test/seeded';
 
 /** The fields of each resource, around a text that gives the object its size. */
@@ -49,7 +49,11 @@ export interface DrawnList {
   readonly pages: 'first' | 'second' | 'all';
 }
 
-export function drawLists(workloads: Workload[], seed: number, count: number): DrawnList[] {
+export function drawLists(
+  workloads: Workload[],
+  seed: number,
+  count: number,
+): Promise<DrawnList[]> {
   const lists = fc.constantFrom(...workloads).chain(({ resource, namespace, labels }) => {
     const [app, team] = [`app=${labels.app}`, `team=${labels.team}`];
     return fc.record<DrawnList>({

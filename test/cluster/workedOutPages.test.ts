@@ -1,7 +1,7 @@
 /** The pages that are worked out on a context are those that the engine reads from its etcd. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, inject, it, onTestFinished } from 'vitest';
 import type { WorkedOut } from '#protocol/costs/served';
 import { startEtcd } from '#test/etcd/etcdServer';
@@ -93,7 +93,7 @@ it.skipIf(inject('cluster') === undefined)(
     const { add, remove, etcd, context } = await ownCluster();
     let [changes, compared, doubled] = [0, 0, 0];
     await fc.assert(
-      fc.asyncProperty(lists, async ({ resource, scope, labels, fields, limit }) => {
+      fc.property(lists, async ({ resource, scope, labels, fields, limit }) => {
         const selectors = [`--selector=${labels}`, `--field-selector=${fields}`];
         const list = [resource, scope, ...selectors, `--limit=${limit}`];
         let token: string[] = [];

@@ -1,7 +1,7 @@
 /** Runs the built command line against one embedded etcd and compares it with `contract.ts`. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createSecureServer, type ServerHttp2Session } from 'node:http2';
+import { createSecureServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -737,7 +737,7 @@ describe('etcdctl environment variables', () => {
       sessions.add(session);
       authorized.push((session.socket as TLSSocket).authorized);
     });
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.on('data', (body: Buffer) =>
         calls.push(`${headers[':path'] ?? ''} ${body.toString()}`),
       );

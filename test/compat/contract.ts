@@ -19,7 +19,7 @@ export const program = {
   name: 'etcd-list-explorer',
   /** kubectl finds the second as its plugin `etcd-list`. */
   bins: ['etcd-list', 'kubectl-etcd_list'],
-  oldestNode: '20.19.0',
+  oldestNode: '26.0.0',
   oldestVSCode: '1.93.0',
 };
 

@@ -19,7 +19,7 @@ async function bundle() {
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     sourcemap: true,
     logLevel: 'warning',

@@ -1,12 +1,19 @@
 /** The referee for typing, with real keys: one Enter ends a valid line, and accepted offers run. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { findResource } from '#engine/kube/resources/resources';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { requireOrSkip } from '#test/requireOrSkip';
-import { APPS, FILE_KINDS, NAMESPACE, validLines, waysToType } from '#test/vscode/typedLines';
+import {
+  APPS,
+  FILE_KINDS,
+  NAMESPACE,
+  validLines,
+  type TypedLine,
+  waysToType,
+} from '#test/vscode/typedLines';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
@@ -33,12 +40,13 @@ function wayOf(line: string, turn: number) {
 const KEY_NAMES: Readonly<Record<string, string>> = { '\b': 'Backspace', '\x7f': 'Delete' };
 
 /** Draws lines of each kind of file. Each line gets a file of its own. */
-function drawLines(round: number) {
-  const lines = Object.keys(FILE_KINDS).flatMap((kind) => {
+async function drawLines(round: number) {
+  const lines: TypedLine[] = [];
+  for (const kind of Object.keys(FILE_KINDS)) {
     const all = validLines().filter((each) => each.kind === kind);
     const some = fc.subarray(all, { minLength: LINES_PER_KIND, maxLength: LINES_PER_KIND });
-    return fc.sample(some, { numRuns: 1, seed: 2 * seed + round }).flat();
-  });
+    lines.push(...(await fc.sample(some, { numRuns: 1, seed: 2 * seed + round })).flat());
+  }
   return lines.map((each, i) => ({
     ...each,
     typing: wayOf(each.line, i + seed),
@@ -55,7 +63,7 @@ const ACCEPTED = [
   { typed: 'kubectl get po -l app=crt', first: 'cart', wanted: 'kubectl get po -l app=cart' },
 ].map((each) => ({ ...each, name: `${each.first}.etcdlist` }));
 
-const [OFFLINE, CONNECTED] = [drawLines(0), drawLines(1)];
+const [OFFLINE, CONNECTED] = [await drawLines(0), await drawLines(1)];
 const files = {
   ...Object.fromEntries(
     [...OFFLINE, ...CONNECTED].map(({ name, above, typing }) => [

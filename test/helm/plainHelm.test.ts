@@ -1,7 +1,7 @@
 /** Plain `helm template` is the judge of `lint --helm`: we report its errors, and no others. */
 import { spawnSync } from 'node:child_process';
 import { relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isError } from '#selectors/language/diagnostics';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
@@ -20,6 +20,8 @@ function namedValues(message: string): string[] {
   return named.map((each) => `--set=${each.replace(/^a value for (.*)/, '$1=any')}`);
 }
 
+const charts = await fc.sample(randomChart, { seed: SEED, numRuns: bySize(40, 80) });
+
 describeHelm('compared with plain Helm', (helm) => {
   const lint = (files: Files) => lintHelm(helm, [ovenWith(files)]);
 
@@ -34,7 +36,6 @@ describeHelm('compared with plain Helm', (helm) => {
     });
   }
 
-  const charts = fc.sample(randomChart, { seed: SEED, numRuns: bySize(40, 80) });
   it.each(charts.map((files, i) => [i, files] as const))(
     'has the same errors for the random chart %i',
     async (_, makeFiles) => {

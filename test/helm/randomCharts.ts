@@ -1,5 +1,5 @@
 /** Random charts, with the constructs that our changes to a chart's copy could disturb. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { below, type Files } from './charts';
 import { packed } from './support';
 

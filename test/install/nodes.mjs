@@ -1,4 +1,4 @@
-// Finds the releases of Node.js that we support, and installs them from conda-forge.
+// Finds the releases of Node.js that the supported VS Codes bring, and installs them from conda-forge.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
@@ -8,15 +8,18 @@ import { makeFolder } from '../support/runner/makeFolder.mjs';
 export const nodeReleases = ['20.19', '22', '24'];
 
 const folderOf = (release) => join(cacheDir(), 'node', release);
+const programOf = (release) => join(folderOf(release), 'env', 'bin', 'node');
+
+/** Where `installNodes()` puts the oldest release. */
+export const oldestNode = programOf(nodeReleases[0]);
 
 /** The path of the program, or undefined when it is not installed. */
 export function findNode(release) {
-  const program = join(folderOf(release), 'env', 'bin', 'node');
-  return existsSync(program) ? program : undefined;
+  return existsSync(programOf(release)) ? programOf(release) : undefined;
 }
 
 /** Installs the release unless it is there. Returns the path of the program. */
-export function installNode(release) {
+function installNode(release) {
   makeFolder(folderOf(release), (dir) => condaInstall(join(dir, 'env'), [`nodejs=${release}`]));
   return findNode(release);
 }

@@ -1,6 +1,11 @@
 /** The authorities and certificates that several set-ups share, and a way to issue more. */
-import { generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
-import { issueCertificate, type CertificateOptions, type Identity } from '#test/network/x509';
+import { generateKeyPairSync } from 'node:crypto';
+import {
+  issueCertificate,
+  type CertificateOptions,
+  type Identity,
+  type KeyPair,
+} from '#test/network/x509';
 
 /** Clients send this name to a proxy, unlike `localhost`. It can still mean only this machine. */
 export const SERVER_NAME = 'api.company.localhost';
@@ -12,14 +17,13 @@ export interface Certificate extends Identity {
 
 interface Options extends CertificateOptions {
   /** By default, new P-256 keys. */
-  readonly keys?: KeyPairKeyObjectResult;
+  readonly keys?: KeyPair;
 }
 
-export const ecKeys = (namedCurve = 'P-256'): KeyPairKeyObjectResult =>
-  generateKeyPairSync('ec', { namedCurve });
-export const rsaKeys = (modulusLength: number): KeyPairKeyObjectResult =>
+export const ecKeys = (namedCurve = 'P-256'): KeyPair => generateKeyPairSync('ec', { namedCurve });
+export const rsaKeys = (modulusLength: number): KeyPair =>
   generateKeyPairSync('rsa', { modulusLength });
-export const ed25519Keys = (): KeyPairKeyObjectResult => generateKeyPairSync('ed25519');
+export const ed25519Keys = (): KeyPair => generateKeyPairSync('ed25519');
 
 /** The forms in which kubeadm writes keys. It has none for other types. */
 const KEY_FORMS: Partial<Record<string, 'pkcs1' | 'sec1'>> = { rsa: 'pkcs1', ec: 'sec1' };
@@ -32,7 +36,7 @@ function issue(commonName: string, issuer: Identity | undefined, options: Option
   return {
     ...subject,
     pem: issueCertificate(subject, issuer ?? subject, options),
-    keyPem: privateKey.export({ format: 'pem', type }).toString(),
+    keyPem: privateKey.export({ format: 'pem', type }),
   };
 }
 

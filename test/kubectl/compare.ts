@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect } from 'vitest';
 import { expectCalm } from '#test/processes/cli';
-import { programs } from '#test/processes/programs';
+import { node, programs } from '#test/processes/programs';
 import { requireOrSkip } from '#test/requireOrSkip';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { ACCEPTED, type Difference } from './accepted';
@@ -29,10 +29,7 @@ interface Client {
 
 const KUBECTL: Client = { program: ['kubectl'], flags: [] };
 const ETCD_LIST: Client = {
-  program: [
-    process.env['COMPARED_NODE'] ?? process.execPath,
-    process.env['COMPARED_CLI'] ?? programs.cli,
-  ],
+  program: [node, process.env['COMPARED_CLI'] ?? programs.cli],
   flags: ['--context', '.'],
 };
 

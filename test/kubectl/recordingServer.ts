@@ -173,7 +173,9 @@ export function startRecordingServer(
     const credentials = readCredentials(request, isPlain);
     onRequest({ credentials, port: request.socket.remotePort });
     const { code, body, headers } = answer(request, credentials, setup);
-    response.writeHead(code, { 'content-type': 'application/json', ...headers });
+    response.statusCode = code;
+    const all = { 'content-type': 'application/json', ...headers };
+    for (const [name, value] of Object.entries(all)) response.setHeader(name, value);
     response.end(JSON.stringify(body));
   };
   // A slow client must not find its idle connection closed, and repeat a request.

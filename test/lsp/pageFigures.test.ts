@@ -1,5 +1,5 @@
 /** Every figure about the rest of a list on etcd is exact, or marked as a bound. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import {
@@ -39,7 +39,7 @@ it('states true figures that never rise, for any data, selector and limit', asyn
   const seen = new Set<string>();
   let cases = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       pagedObjects,
       pagings,
       damage,

@@ -1,5 +1,5 @@
 /** Keys that Kubernetes did not write, on real servers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { toHex, utf8 } from '#common/cluster/bytes';
 import { rawPrefixWord } from '#common/cluster/rawPrefix';
@@ -53,7 +53,7 @@ describe.skipIf(etcdMissing('3.7'))('an etcd without Kubernetes', () => {
   it('lists exactly the keys of any prefix, in pages of any size', async () => {
     const limits = fc.constantFrom('1', '2', '7', '');
     const modes = fc.constantFrom('pages', 'stream');
-    const property = fc.asyncProperty(oddKeys, limits, modes, async (keys, limit, readMode) => {
+    const property = fc.property(oddKeys, limits, modes, async (keys, limit, readMode) => {
       await etcd.writer.deleteAll();
       await store(keys);
       const prefixes = keys.slice(0, 4).map((key, length) => key.subarray(0, length));
@@ -73,7 +73,7 @@ describe.skipIf(etcdMissing('3.7'))('an etcd without Kubernetes', () => {
   it("pages through the keys of etcd's own range below a path outside the root", async () => {
     const limits = fc.constantFrom('1', '2', '7');
     const modes = fc.constantFrom('pages', 'stream');
-    const property = fc.asyncProperty(oddKeys, limits, modes, async (keys, limit, readMode) => {
+    const property = fc.property(oddKeys, limits, modes, async (keys, limit, readMode) => {
       await etcd.writer.deleteAll();
       await store(['/app', '/app0', ...keys.map((key) => Buffer.concat([utf8('/app/'), key]))]);
       const range = { key: btoa('/app/'), range_end: btoa('/app0'), keys_only: true };
@@ -192,7 +192,7 @@ describe.skipIf(etcdMissing('3.7'))('an etcd without Kubernetes', () => {
   }
 
   it('reaches each key outside the root once, level by level, with exact counts', async () => {
-    const property = fc.asyncProperty(oddKeys, async (odd) => {
+    const property = fc.property(oddKeys, async (odd) => {
       const keys = [...odd, ...Array.from({ length: 150 }, (_, i) => utf8(`/many/${i}`))];
       await etcd.writer.deleteAll();
       await store([...keys, '/registry/pods/web/a']);

@@ -35,7 +35,7 @@ export async function bundle(entry, folder) {
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     sourcemap: true,
     logLevel: 'warning',

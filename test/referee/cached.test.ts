@@ -1,5 +1,5 @@
 /** Compares upstream's watch cache, run by the oracle, with the data in etcd. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { Court } from './court';
@@ -125,7 +125,7 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('upstream’s watch cache
     `returns the same pages as our engine for ${String(few)} consistent lists${seeded}`,
     async (context) => {
       let pages = 0;
-      for (const random of fc.sample(query, { seed, numRuns: few })) {
+      for (const random of await fc.sample(query, { seed, numRuns: few })) {
         pages += await comparePages(random);
       }
       console.log(`referee: watch cache, ${String(few)} lists in ${String(pages)} pages`);

@@ -1,7 +1,7 @@
 /**
  * Compares our watch cache with upstream's on one etcd. Lists and tokens must match byte for byte.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { utf8 } from '#common/cluster/bytes';
@@ -93,7 +93,7 @@ const query = fc.record({
   token: tokens,
 });
 
-type Query = ReturnType<typeof sampleOf>[number];
+type Query = Awaited<ReturnType<typeof sampleOf>>[number];
 const sampleOf = (count: number) => fc.sample(query, { seed, numRuns: count });
 
 const kinds = [
@@ -203,7 +203,7 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('our watch cache and upst
     async (context) => {
       const tally = new Tally();
       let writes = 0;
-      for (const [i, random] of sampleOf(few).entries()) {
+      for (const [i, random] of (await sampleOf(few)).entries()) {
         if (i % 4 === 0) {
           const namespace = namespaces[i % 3] ?? 'web';
           const name = `pod-${(i * 13) % 45}`;

@@ -12,7 +12,7 @@ export async function playLarge(
   { cases, seed, folder }: RandomSettings,
 ): Promise<{ readonly tally: Tally }> {
   const referee = new Referee(oracle, engine);
-  const whole = new Cluster(referee, largePlan(largeLists(seed, cases)), large.name);
+  const whole = new Cluster(referee, largePlan(await largeLists(seed, cases)), large.name);
   const text = await differenceOf(whole);
   const { tally } = referee;
   console.log(`referee: ${tally.total} large lists\n${tally.text()}`);

@@ -17,7 +17,7 @@ export async function playOne({ replay, seed, case: name }, prepare) {
 /** Prints the reason and returns undefined if there is no such plan. */
 async function planFor({ planFrom, planOfCase, ReplayRefusal }, { replay, seed, name }) {
   try {
-    return replay === undefined ? planOfCase(name, Number(seed)) : await planFrom(replay);
+    return await (replay === undefined ? planOfCase(name, Number(seed)) : planFrom(replay));
   } catch (error) {
     if (!(error instanceof ReplayRefusal)) throw error;
     console.error(`referee: ${error.message}`);

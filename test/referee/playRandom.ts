@@ -1,5 +1,5 @@
 /** Runs random plans until enough lists are compared, and shrinks the first difference. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Engine } from './engine';
 import { Cluster } from './cluster';
 import { Mismatch, Referee } from './match';
@@ -81,8 +81,8 @@ export async function playRandom(
 ): Promise<{ readonly tally: Tally }> {
   console.log(`referee: ${name}: ${String(cases)} lists, seed ${String(seed)}`);
   const rounds = new Rounds(sides, cases, name);
-  const property = fc.asyncProperty(plans, (plan) => rounds.play(plan));
-  const result = await fc.check(property, { seed, numRuns: cases });
+  const property = fc.property(plans, (plan) => rounds.play(plan));
+  const [run] = await Promise.allSettled([fc.assert(property, { seed, numRuns: cases })]);
   const { tally } = rounds.referee;
   console.log(`referee: ${String(tally.total)} lists compared\n${tally.text()}`);
   const { difference, fault } = rounds;
@@ -95,6 +95,6 @@ export async function playRandom(
   if (fault !== undefined) {
     throw new RefereeFault(`the comparison broke off: ${fault.message}`, { cause: fault });
   }
-  if (result.failed) throw result.errorInstance;
+  if (run.status === 'rejected') throw run.reason;
   return { tally };
 }

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { tempFolder } from '#test/tempFolder';
@@ -110,9 +110,9 @@ describe('planFrom and planOfCase', () => {
     await expect(planFrom('/dev/zero')).rejects.toThrow("'/dev/zero' has more than 16777216 bytes");
   });
 
-  it('reject an invalid case name', () => {
+  it('reject an invalid case name', async () => {
     for (const text of ['x', 'odd:1', '-1', '1000000', 'pinned:', '1.5', '']) {
-      expect(() => planOfCase(text, 1)).toThrow(
+      await expect(planOfCase(text, 1)).rejects.toThrow(
         /^--case takes a number up to 100000, after one of/,
       );
     }
@@ -154,19 +154,19 @@ describe('--replay and --case', () => {
 describe('the plan of a case', () => {
   it.each(Object.values(families))('is the one that a run uses: $name', async ({ name, plans }) => {
     const played: ClusterPlan[] = [];
-    const property = fc.asyncProperty(plans, (one) => {
+    const property = fc.property(plans, (one) => {
       played.push(one);
       return Promise.resolve();
     });
-    await fc.check(property, { seed: 21, numRuns: 12 });
+    await fc.assert(property, { seed: 21, numRuns: 12 });
     for (const index of [0, 1, 11]) {
-      expect(planOf(name, index, 21).plan).toEqual(played[index]);
+      expect((await planOf(name, index, 21)).plan).toEqual(played[index]);
     }
   });
 
   it.each(familyNames)('can be saved and read back: %s', async (family) => {
     for (const index of [0, 3, 40]) {
-      const { etcd, plan } = planOf(family, index, 5);
+      const { etcd, plan } = await planOf(family, index, 5);
       const path = file(`${family}-${index}`, planText(etcd, plan));
       expect(await planFrom(path)).toEqual({ refereePlan: 1, etcd, plan });
     }

@@ -52,7 +52,7 @@ async function readBounded(path: string, name: string): Promise<string> {
 }
 
 /** The plan of a case such as `pinned:17`. Plain `17` means `random:17`. Throws `ReplayRefusal`. */
-export function planOfCase(text: string, seed: number): PlanFile {
+export async function planOfCase(text: string, seed: number): Promise<PlanFile> {
   const [, family = 'random', digits = ''] = /^(?:([a-z]+):)?(\d{1,9})$/.exec(text) ?? [];
   const index = Number(digits);
   if (digits === '' || !familyNames.includes(family) || index > mostIndex) {
@@ -61,7 +61,7 @@ export function planOfCase(text: string, seed: number): PlanFile {
         `and a colon, not '${harmless(text)}'`,
     );
   }
-  const { etcd, plan } = planOf(family, index, seed);
+  const { etcd, plan } = await planOf(family, index, seed);
   const file = readPlanText(planText(etcd, plan));
   const name = `seed-${seed}-${family}-${index}-whole`;
   console.log(`referee: the plan of this case is kept in ${keepPlan(name, planText(etcd, plan))}`);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
 import { mustBeShare, mustHaveMet, tell } from './enough';
@@ -59,7 +59,7 @@ describe.skipIf(oracleMissing())('our parsers and upstream’s', () => {
   ): Promise<Tally> {
     const tally = new Tally();
     let differs = false;
-    const property = fc.asyncProperty(given, async (value) => {
+    const property = fc.property(given, async (value) => {
       const found = await compare(value).catch((error: unknown) => {
         differs = true;
         throw error;

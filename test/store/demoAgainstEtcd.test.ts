@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
@@ -406,7 +406,7 @@ function suite(version: EtcdVersion): void {
 
   it('answers any sequence of requests as the real one does', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 60 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), async (steps) => {
         const latest = await clear(realClient);
         expect(await clear(demoClient)).toBe(latest);
         const seen = { version, latest };

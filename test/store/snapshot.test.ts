@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '#common/cluster/bytes';
 import { systemClock } from '#common/time/clock';
@@ -94,7 +94,7 @@ describe.each(allEtcdVersions)('a snapshot of etcd %s', (version) => {
           return { key: start, ...(rangeEnd !== undefined && { rangeEnd }), ...rest };
         });
       await fc.assert(
-        fc.asyncProperty(request, async (one) => {
+        fc.property(request, async (one) => {
           expect(await answer(saved, one)).toEqual(await answer(live, one));
         }),
         { numRuns: 100 },

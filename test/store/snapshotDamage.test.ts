@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { saveSnapshot } from '#test/backups/saveSnapshot';
 import {
@@ -81,7 +81,7 @@ describe.each(versions)('the snapshots of etcd %s', (version) => {
     it(`get a warning or a refusal for each loss, except for ${SILENT_LOSSES}`, async () => {
       const outcomes = new Set<string>();
       await fc.assert(
-        fc.asyncProperty(damagedCopies(snapshots), async (damage) => {
+        fc.property(damagedCopies(snapshots), async (damage) => {
           const damaged = damage();
           try {
             outcomes.add(await judge(file, damaged));

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { latin1, prefixEnd, utf8 } from '#common/cluster/bytes';
 import { systemClock as clock } from '#common/time/clock';
@@ -52,7 +52,9 @@ describe.each(sizedVersions(allEtcdVersions))('the past in a snapshot of etcd %s
     const live = connect({ endpoints: [etcd.url], clock });
     try {
       let compacted = 0n;
-      const rounds = fc.sample(fc.array(anyStep, { minLength: 25, maxLength: 25 }), 3);
+      const rounds = await fc.sample(fc.array(anyStep, { minLength: 25, maxLength: 25 }), {
+        numRuns: 3,
+      });
       for (const [round, steps] of rounds.entries()) {
         for (const [i, { kind, key, keys, bytes }] of steps.entries()) {
           const value = new Uint8Array(bytes).fill(i);

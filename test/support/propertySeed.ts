@@ -1,4 +1,4 @@
 /** Property tests use a fixed seed, so that a commit always gets the same result. `PROPERTY_SEED` sets another. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 fc.configureGlobal({ seed: Number(process.env.PROPERTY_SEED ?? 1) });

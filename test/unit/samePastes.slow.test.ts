@@ -1,5 +1,5 @@
 /** The panel's paste and `explain` read a command as they read its bare form, whatever surrounds it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '#test/processes/inProcess';
 import { startClient, type Client } from '#test/processes/lspClient';
@@ -47,7 +47,7 @@ const frames = one(
 );
 
 it('reads a command behind any prompt and wrapper, in any markup', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     frames,
     prompts,
     wrappers,

@@ -17,7 +17,8 @@ import { condaInstall } from '../support/runner/condaInstall.mjs';
 import { makeFolder } from '../support/runner/makeFolder.mjs';
 import { npm } from '../support/runner/npm.mjs';
 
-const NODE_RELEASE = '20.20';
+/** Node.js 26 cannot reserve its memory under Wine 8. */
+const NODE_RELEASE = '22.22';
 const COMPILER = 'x86_64-w64-mingw32-gcc';
 /** The folders below `C:` where npm installs commands. */
 const GLOBAL_PACKAGES = ['users', 'Zoë Adams', 'npm'];

@@ -1,6 +1,6 @@
 /**
  * The program `etcd-list`: says which Node.js it needs before it loads code that an older one cannot read.
- * VS Code 1.93 runs it with its own Node.js 20.15.
+ * It still starts on Node.js 20, since VS Code 1.93 runs it with its own 20.15.
  */
 import { createRequire } from 'module';
 import { join } from 'path';
@@ -16,7 +16,7 @@ if (major >= 20) {
   if (command === 'lint') turnOffInlining();
   launchProgram(join(__dirname, 'etcdList.js'), `cli-${command}`);
 } else {
-  console.error(`etcd-list needs Node.js 20.19 or newer; this is ${process.version}.`);
+  console.error(`etcd-list needs Node.js 26 or newer; this is ${process.version}.`);
   process.exitCode = 1;
 }
 

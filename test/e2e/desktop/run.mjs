@@ -14,9 +14,7 @@ function fail(reason) {
 
 async function downloadProgram() {
   mkdirSync(cacheDir(), { recursive: true });
-  const file = await download({ version: 'stable', cachePath: join(cacheDir(), 'desktop') });
-  // VS Code 1.110 renamed its program on macOS. Only test-electron 3 knows, and needs Node.js 22.
-  return existsSync(file) ? file : resolve(file, '../Code');
+  return await download({ version: 'stable', cachePath: join(cacheDir(), 'desktop') });
 }
 
 const given = process.argv[2] && resolve(process.env.INIT_CWD ?? '', process.argv[2]);

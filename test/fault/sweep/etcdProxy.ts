@@ -70,7 +70,7 @@ export async function startEtcdProxy(etcd: DemoEtcd, requests: Requests) {
   const session = connect(`http://${etcd.endpoint}`).on('error', () => undefined);
   const sessions = [session as { destroy(): void }];
   const server = createServer().on('session', (each) => sessions.push(each));
-  server.on('stream', (front, headers) => {
+  server.on('stream', (front: ServerHttp2Stream, headers) => {
     front.on('error', () => undefined);
     front.once('data', (first: Buffer) => {
       const method = headers[':path']?.split('/').at(-1) ?? '';

@@ -1,5 +1,5 @@
 /** Acts like a user of the panel, on four sources. See "Act like a user" in test/README.md. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { onEtcd } from './etcdRun';
 import { ACTIONS, copyAll, LONG, sequences, step, type Step, type User } from './panel/actions';
@@ -76,7 +76,7 @@ const stopMeasuring = [
 it('keeps every action of the panel with its cluster', { timeout: 900_000 }, async () => {
   const clusters = await startClusters();
   const taken = new Set<string>();
-  const property = fc.asyncProperty(fc.constantFrom(...NAMES), sequences, async (first, steps) => {
+  const property = fc.property(fc.constantFrom(...NAMES), sequences, async (first, steps) => {
     expect((await play(clusters, first, steps, taken)).faults).toEqual([]);
   });
   await fc.assert(property, {

@@ -1,5 +1,5 @@
 /** The panel stays right while the data changes, and asks before each large read. See "Act like a user" in test/README.md. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { onEtcd } from './etcdRun';
 import { CHANGING_MOVES, makeMove, Pods, settle } from './panel/changes';
@@ -56,7 +56,7 @@ const moves = Object.entries(CHANGING_MOVES).flatMap(([name, { weight = 1 }]) =>
 it('shows the rows of one revision, and reads little unasked', { timeout: 900_000 }, async () => {
   const clusters = await startClusters();
   const sequences = fc.array(fc.constantFrom(...moves), { maxLength: 50, size: 'max' });
-  const property = fc.asyncProperty(sequences, async (names) => {
+  const property = fc.property(sequences, async (names) => {
     await play(clusters, names);
   });
   await fc.assert(property, { numRuns: sequenceCount(1, 15, 30), plugins: [fc.unbiased()] });

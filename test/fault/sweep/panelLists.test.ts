@@ -1,5 +1,5 @@
 /** However a user gets to a list, it is the one that the panel promises. See "Act like a user" in test/README.md. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { pod } from '#test/objects/kubeObjects';
 import { put, remove } from './etcdCluster';
@@ -64,7 +64,7 @@ it('shows the list that each action promises', { timeout: 900_000 }, async () =>
   const clusters = await startClusters();
   const made = new Set<string>();
   const sequences = fc.array(fc.constantFrom(...moves), { maxLength: 60, size: 'max' });
-  const property = fc.asyncProperty(fc.constantFrom(...SOURCES), sequences, async (open, names) => {
+  const property = fc.property(fc.constantFrom(...SOURCES), sequences, async (open, names) => {
     for (const name of await play(clusters, [open, ...names])) made.add(name);
   });
   await fc.assert(property, { numRuns: sequenceCount(2, 30, 100), plugins: [fc.unbiased()] });

@@ -85,7 +85,7 @@ class Run {
       if (this.faults.length >= MAX_FAULTS) void worker.terminate();
     });
     return new Promise((resolve) => {
-      worker.on('error', (error) => {
+      worker.on('error', (error: Error) => {
         this.note(at[0]!, `ended the thread: ${error.message}`);
       });
       worker.on('exit', (code) => {
@@ -131,7 +131,7 @@ async function main(): Promise<void> {
   console.log(`mutations: --count ${count} --seed ${seed}`);
   const began = performance.now();
   const oracle = await Oracle.start();
-  const samples = samplesWith(await sampleObjects(oracle, seed), seed);
+  const samples = await samplesWith(await sampleObjects(oracle, seed), seed);
   const isSound = await new Run(samples, seed, oracle).judge(from, to);
   await oracle.stop();
   const seconds = Math.round((performance.now() - began) / 1000);

@@ -1,5 +1,5 @@
 /** Valid inputs that mutations start from. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { utf8 } from '#common/cluster/bytes';
 import { knownKinds } from '#engine/kube/kinds/shapes';
@@ -34,13 +34,17 @@ export interface Samples {
   readonly encrypted: readonly EncryptedSample[];
 }
 
-export function samplesWith(objects: readonly StoredSample[], seed: number, count = 1000): Samples {
-  const texts = (given: fc.Arbitrary<Given>) =>
-    fc.sample(given, { seed, numRuns: count }).map(({ text }) => text);
+export async function samplesWith(
+  objects: readonly StoredSample[],
+  seed: number,
+  count = 1000,
+): Promise<Samples> {
+  const texts = async (given: fc.Arbitrary<Given>) =>
+    (await fc.sample(given, { seed, numRuns: count })).map(({ text }) => text);
   return {
-    tokens: texts(tokenText),
-    labels: texts(labelText),
-    fields: texts(fieldText),
+    tokens: await texts(tokenText),
+    labels: await texts(labelText),
+    fields: await texts(fieldText),
     objects,
     encrypted: encryptedSamples(),
   };

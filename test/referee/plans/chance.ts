@@ -1,5 +1,5 @@
 /** Random generators that the plans share. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const weighted = <T>(
   ...pairs: readonly (readonly [number, fc.Arbitrary<T>])[]

@@ -1,5 +1,5 @@
 /** Generators of clusters and their steps. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { share, weighted } from './chance';
 import { doubledJson } from './doubledJson';
 import { graftedPut } from './grafts';

@@ -1,5 +1,5 @@
 /** JSON objects with duplicate members, to check which one wins and what is merged. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { doubledJsonUid } from '../writes';
 import type { BadPlan } from './plan';
 import { name, namespace } from './writes';

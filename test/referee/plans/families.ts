@@ -1,5 +1,5 @@
 /** The families of plans. The case `pinned:17` is the 18th plan of `pinned`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addressCluster,
   cluster,
@@ -43,7 +43,7 @@ export const large = { name: 'large', etcd: '3.7' } as const;
 
 export const familyNames: readonly string[] = [...Object.keys(families), large.name];
 
-export const largeLists = (seed: number, count: number): ListPlan[] =>
+export const largeLists = (seed: number, count: number): Promise<ListPlan[]> =>
   fc.sample(largeList, { seed, numRuns: count });
 
 export const largePlan = (steps: readonly ListPlan[]): ClusterPlan => ({
@@ -55,12 +55,16 @@ export const largePlan = (steps: readonly ListPlan[]): ClusterPlan => ({
 });
 
 /** The plan of a case, counted from zero, for this seed. */
-export function planOf(family: string, index: number, seed: number): Omit<PlanFile, 'refereePlan'> {
+export async function planOf(
+  family: string,
+  index: number,
+  seed: number,
+): Promise<Omit<PlanFile, 'refereePlan'>> {
   if (family === large.name) {
-    return { etcd: large.etcd, plan: largePlan(largeLists(seed, index + 1)) };
+    return { etcd: large.etcd, plan: largePlan(await largeLists(seed, index + 1)) };
   }
   const found = new Map<string, Family>(Object.entries(families)).get(family);
   if (found === undefined) throw new RangeError(`there are no cases of '${family}'`);
-  const [plan] = fc.sample(found.plans, { seed, path: String(index), numRuns: 1 });
+  const [plan] = await fc.sample(found.plans, { seed, path: String(index), numRuns: 1 });
   return { etcd: found.etcd, plan: plan! };
 }

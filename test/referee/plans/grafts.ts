@@ -1,5 +1,5 @@
 /** Parts that protobuf allows twice in an object: whole messages, and map entries. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { weighted } from './chance';
 import type { GraftPlan, PutPlan } from './plan';
 

@@ -1,5 +1,5 @@
 /** A cluster with more objects than the largest page. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { share, weighted } from './chance';
 import type { ListPlan, TokenPlan, VersionPlan, WritePlan } from './plan';
 

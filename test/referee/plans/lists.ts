@@ -1,5 +1,5 @@
 /** Generators of list steps. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rarely, weighted } from './chance';
 import type { ListPlan, WritePlan } from './plan';
 import { addressField, anySelector, field, label, labelTerm } from './selectors';

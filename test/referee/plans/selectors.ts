@@ -1,5 +1,5 @@
 /** Generators of label and field selectors, mostly valid. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { weighted } from './chance';
 import { longest } from './writes';
 

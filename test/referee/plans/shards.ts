@@ -1,5 +1,5 @@
 /** Generators of shard selectors. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { END, INVALID, range, SPELLINGS } from '#test/lists/shards';
 import { weighted } from './chance';
 

@@ -1,5 +1,5 @@
 /** Generators of resource versions and continue tokens. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { share, weighted } from './chance';
 import type { TokenPlan, VersionPlan } from './plan';
 

@@ -1,5 +1,5 @@
 /** Generators of writes: valid objects and invalid values. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rarely, weighted } from './chance';
 import type { BadPlan, BulkPlan, DeletePlan, PutPlan, WritePlan } from './plan';
 

@@ -1,5 +1,5 @@
 /** Field selectors: valid, nearly valid, and random. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { weighted } from '../plans/chance';
 import { conjunction, joined, ofChance, sets, torn, type Given } from './given';
 

@@ -1,5 +1,5 @@
 /** Building blocks of the texts that both parsers get. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pairs } from '../oracle';
 
 /** A text and, if the grammar generated it, what it contains. */

@@ -1,5 +1,5 @@
 /** Label selectors: valid, nearly valid, and random. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pairs } from '../oracle';
 import { weighted } from '../plans/chance';
 import { conjunction, joined, ofChance, sets, torn, type Given } from './given';

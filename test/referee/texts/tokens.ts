@@ -1,5 +1,5 @@
 /** Continue tokens: as upstream writes them, as a client might, nearly valid, and random. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { weighted } from '../plans/chance';
 import { joined, ofChance, type Given } from './given';
 

@@ -130,7 +130,7 @@ export class RawEtcd {
         if (rangeResponse === undefined) reject(new Error('a message without a range'));
         else messages.push(rangeResponse);
       });
-      call.on('error', (error) => {
+      call.on('error', (error: Error) => {
         if (isServiceError(error)) resolve({ messages, error });
         else reject(error);
       });
@@ -164,7 +164,7 @@ export class RawWatch {
       this.responses.push(response);
       this.waiting?.();
     });
-    call.on('error', (error) => {
+    call.on('error', (error: Error) => {
       this.error = error;
       this.waiting?.();
     });

@@ -1,5 +1,5 @@
 /** Pages through a list as the panel does, and checks each figure of the Token tab against the truth. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { ListQuery } from '#protocol/model';
 import { afterPageTexts } from '../../../webview/panel/run/afterPage';

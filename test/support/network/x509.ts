@@ -1,17 +1,16 @@
 /** Writes X.509 certificates (RFC 5280). Node.js only reads them, and Windows has no `openssl`. */
-import {
-  createHash,
-  randomBytes,
-  sign,
-  X509Certificate,
-  type KeyPairKeyObjectResult,
-} from 'node:crypto';
+import { createHash, randomBytes, sign, X509Certificate, type KeyObject } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 
 const DAY_MS = 86_400_000;
 
+export interface KeyPair {
+  readonly publicKey: KeyObject;
+  readonly privateKey: KeyObject;
+}
+
 /** A common name and its keys. An issuer's keys must be on an elliptic curve, such as P-256. */
-export interface Identity extends KeyPairKeyObjectResult {
+export interface Identity extends KeyPair {
   readonly commonName: string;
 }
 

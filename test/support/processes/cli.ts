@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { longDialTimeout } from './longDialTimeout';
-import { programs } from './programs';
+import { node, programs } from './programs';
 
 export interface CliResult {
   readonly code: number | null;
@@ -37,7 +37,7 @@ function runCli(
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^ETCDCTL_|^NODE_OPTIONS$|^npm_lifecycle_event$/.test(name),
   );
-  const child = spawn(process.execPath, [programs.cli, ...args], {
+  const child = spawn(node, [programs.cli, ...args], {
     env: { ...Object.fromEntries(inherited), ...longDialTimeout, ...env },
     stdio: [input === undefined && !keepsInput ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     ...(cwd === undefined ? {} : { cwd }),

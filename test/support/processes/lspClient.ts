@@ -25,7 +25,7 @@ import type {
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListDone, ListEvent, ListParams, ListQuery, TotalEntry } from '#protocol/model';
 import { startServer } from '#lsp/server';
-import { programs } from './programs';
+import { node, programs } from './programs';
 import { receiptTotal } from '../lists/receiptTotal';
 import { waitFor } from '../waitFor';
 
@@ -93,7 +93,7 @@ export async function startProcess(
   program = programs.languageServer,
   args: readonly string[] = ['--stdio'],
 ): Promise<ProcessClient> {
-  const child = spawn(process.execPath, [...nodeArgs, program, ...args], { stdio: 'pipe' });
+  const child = spawn(node, [...nodeArgs, program, ...args], { stdio: 'pipe' });
   const exited = new Promise<number | NodeJS.Signals | null>((resolve) => {
     child.on('exit', (code, signal) => {
       resolve(code ?? signal);

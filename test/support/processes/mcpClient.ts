@@ -1,11 +1,9 @@
 /** Starts the built command line as an assistant does, with the protocol's own client. */
-import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Client, type RequestOptions } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { longDialTimeout } from './longDialTimeout';
-
-const MAIN = join(import.meta.dirname, '../../../dist/cli/main.js');
+import { node, programs } from './programs';
 
 export type McpSession = Awaited<ReturnType<typeof connectMcp>>;
 
@@ -18,7 +16,7 @@ interface McpOptions {
 
 export async function connectMcp(
   args: string[],
-  { roots, cwd, program: [command, ...words] = [process.execPath, MAIN] }: McpOptions = {},
+  { roots, cwd, program: [command, ...words] = [node, programs.cli] }: McpOptions = {},
 ) {
   const client = new Client(
     { name: 'test', version: '1' },

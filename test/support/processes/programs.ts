@@ -3,6 +3,9 @@ import { join } from 'node:path';
 
 export const dist = join(import.meta.dirname, '../../../dist');
 
+/** The Node.js that runs them. */
+export const node = process.env['TEST_NODE'] ?? process.execPath;
+
 export const programs = {
   cli: join(dist, 'cli', 'main.js'),
   demo: join(dist, 'demo', 'main.js'),

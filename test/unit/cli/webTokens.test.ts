@@ -1,7 +1,7 @@
 /** A JSON Web Token, pasted wherever a continue token can go. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { messageOutput } from '#cli/terminal/outputStreams';
@@ -181,8 +181,8 @@ describe('an ordinary name', () => {
     ['framework-components.prod.yaml'],
   ];
 
-  it('is not mistaken for a JSON Web Token', () => {
-    fc.assert(
+  it('is not mistaken for a JSON Web Token', async () => {
+    await fc.assert(
       fc.property(name, (text) => {
         expect(hasWebToken(text)).toBe(false);
       }),

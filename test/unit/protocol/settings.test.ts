@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkSettings, defaultSettings } from '#protocol/settings';
 
@@ -112,12 +112,12 @@ describe('checkSettings', () => {
     expect(problems).toHaveLength(2);
   });
 
-  it('never throws, and returns valid JSON-serializable settings', () => {
+  it('never throws, and returns valid JSON-serializable settings', async () => {
     const nonsense = fc.dictionary(
       fc.constantFrom(...Object.keys(defaultSettings)),
       fc.anything({ withNullPrototype: true, maxDepth: 3 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(nonsense, (values) => {
         const { settings } = read(values);
         expect(JSON.parse(JSON.stringify(settings))).toEqual(settings);
@@ -160,7 +160,7 @@ describe('checkSettings', () => {
     return Array.isArray(value) ? 'array' : typeof value;
   };
 
-  it('reports one problem for each setting of the wrong type', () => {
+  it('reports one problem for each setting of the wrong type', async () => {
     const kinds: Record<string, string> = {
       connections: 'array',
       rangeStream: 'boolean',
@@ -181,7 +181,7 @@ describe('checkSettings', () => {
       'watchCache.memoryLimitMiB': 'number',
       'trace.server': 'string',
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.keys(kinds)), json, (name, value) => {
         fc.pre(typeOf(value) !== kinds[name]);
         const { settings, problems } = read({ [name]: value });
@@ -192,7 +192,7 @@ describe('checkSettings', () => {
     );
   });
 
-  it('reports one problem for each connection field of the wrong type', () => {
+  it('reports one problem for each connection field of the wrong type', async () => {
     const kinds: Record<string, string> = {
       name: 'string',
       endpoints: 'array',
@@ -217,13 +217,13 @@ describe('checkSettings', () => {
       expect(problems[0]).toMatch(/^etcdList\.connections\[0\] is ignored: [^\p{Cc}]+\.$/u);
       expect(problems[0]).toContain(`"${field}"`);
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.keys(kinds)), json, (field, value) => {
         fc.pre(typeOf(value) !== kinds[field]);
         isOnlyProblem({ ...one, [field]: value }, field);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.keys(tlsKinds)), json, (field, value) => {
         fc.pre(typeOf(value) !== tlsKinds[field]);
         isOnlyProblem({ ...one, tls: { [field]: value } }, `tls.${field}`);

@@ -1,5 +1,5 @@
 /** The rules that hold for any output of `recover`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import type { FoundObject } from '#recover/found';
@@ -121,12 +121,12 @@ interface Printed {
 }
 
 /** Checks each printed object of these kinds, and fails if the random plans had none. */
-function forEachPrinted(
+async function forEachPrinted(
   kinds: readonly string[],
   check: (printed: Printed, showSecrets: boolean) => void,
-): void {
+): Promise<void> {
   let checked = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyObjects(kinds), fc.boolean(), (objects, showSecrets) => {
       for (const manifest of planRecovery({ objects }, { showSecrets }).manifests) {
         const source = objects.find(({ name }) => name === valueAt(manifest, 'metadata', 'name'))!;
@@ -139,29 +139,29 @@ function forEachPrinted(
 }
 
 describe('any plan', () => {
-  it("retains each volume, and reserves it for its claim's name", () => {
-    forEachPrinted(['PersistentVolume'], ({ stored, manifest }) => {
+  it("retains each volume, and reserves it for its claim's name", async () => {
+    await forEachPrinted(['PersistentVolume'], ({ stored, manifest }) => {
       const claimRef = valueAt(stored, 'spec', 'claimRef') && { namespace: 'shop', name: 'data' };
       expect(manifest['spec']).toEqual({ persistentVolumeReclaimPolicy: 'Retain', claimRef });
     });
   });
 
-  it("keeps a claim's volume, without the marks of its old binding", () => {
-    forEachPrinted(['PersistentVolumeClaim'], ({ stored, manifest }) => {
+  it("keeps a claim's volume, without the marks of its old binding", async () => {
+    await forEachPrinted(['PersistentVolumeClaim'], ({ stored, manifest }) => {
       expect(manifest['spec']).toEqual(stored['spec']);
       expect(valueAt(manifest, 'metadata', 'annotations')).toBeUndefined();
     });
   });
 
-  it('has no StatefulSet that deletes claims when it has fewer replicas', () => {
-    forEachPrinted(['StatefulSet'], ({ manifest }) => {
+  it('has no StatefulSet that deletes claims when it has fewer replicas', async () => {
+    await forEachPrinted(['StatefulSet'], ({ manifest }) => {
       const policy = objectAt(manifest, 'spec', 'persistentVolumeClaimRetentionPolicy');
       expect(policy['whenScaled'] ?? 'Retain').toBe('Retain');
     });
   });
 
-  it('has no status, no old uid, and only four members of metadata', () => {
-    forEachPrinted([...DATA, ...WORKLOADS], ({ manifest }) => {
+  it('has no status, no old uid, and only four members of metadata', async () => {
+    await forEachPrinted([...DATA, ...WORKLOADS], ({ manifest }) => {
       expect(['name', 'namespace', 'labels', 'annotations']).toEqual(
         expect.arrayContaining(Object.keys(objectAt(manifest, 'metadata'))),
       );
@@ -170,30 +170,30 @@ describe('any plan', () => {
     });
   });
 
-  it('has only suspended Jobs and CronJobs that did not finish', () => {
-    forEachPrinted(['Job', 'CronJob'], ({ stored, manifest }) => {
+  it('has only suspended Jobs and CronJobs that did not finish', async () => {
+    await forEachPrinted(['Job', 'CronJob'], ({ stored, manifest }) => {
       expect(valueAt(manifest, 'spec', 'suspend')).toBe(true);
       expect(JSON.stringify(stored)).not.toMatch(/Complete|Failed/);
     });
   });
 
-  it('has only named Pods that did not finish, and belong to no Job', () => {
-    forEachPrinted(['Pod'], ({ source, stored }) => {
+  it('has only named Pods that did not finish, and belong to no Job', async () => {
+    await forEachPrinted(['Pod'], ({ source, stored }) => {
       expect(source.reason).toBe('object');
       expect(JSON.stringify(stored)).not.toMatch(/Succeeded|Failed|"Job"/);
     });
   });
 
-  it('has nothing unreadable, and Secrets only on request', () => {
-    forEachPrinted([...DATA, ...WORKLOADS], ({ source, manifest }, showSecrets) => {
+  it('has nothing unreadable, and Secrets only on request', async () => {
+    await forEachPrinted([...DATA, ...WORKLOADS], ({ source, manifest }, showSecrets) => {
       expect(source.unreadable).toBeUndefined();
       expect(showSecrets || source.kind !== 'Secret').toBe(true);
       expect(manifest['data']).toEqual(source.value?.['data']);
     });
   });
 
-  it('creates data and policies before workloads', () => {
-    fc.assert(
+  it('creates data and policies before workloads', async () => {
+    await fc.assert(
       fc.property(anyObjects([...DATA, ...WORKLOADS]), (objects) => {
         const { manifests } = planRecovery({ objects }, { showSecrets: true });
         const isWorkload = manifests.map(({ kind }) => WORKLOADS.includes(kind as string));
@@ -202,8 +202,8 @@ describe('any plan', () => {
     );
   });
 
-  it('accounts for each object once, loses no data silently, and changes no input', () => {
-    fc.assert(
+  it('accounts for each object once, loses no data silently, and changes no input', async () => {
+    await fc.assert(
       fc.property(anyObjects([...DATA, ...WORKLOADS]), (objects) => {
         const before = JSON.stringify(objects);
         const plan = planRecovery({ objects }, { showSecrets: false });

@@ -1,5 +1,5 @@
 /** What a user does in the panel, as commands of fast-check. No action waits for its result. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ListQuery } from '#protocol/model';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { canPin } from '../../../../webview/panel/run/pinnedRun';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { candidateAt, MAX_HOVERED_LINE_LENGTH, tokenIn } from '#client/hover/candidate';
 import { WEB_TOKEN_WARNING } from '#common/secrets/webTokens';
@@ -161,9 +161,9 @@ describe('agreement with the language server', () => {
     .array(fc.oneof(written, between, fc.string({ maxLength: 5 })), { maxLength: 9 })
     .map((parts) => parts.join(''));
 
-  it('returns a candidate wherever the server finds a token', () => {
+  it('returns a candidate wherever the server finds a token', async () => {
     let found = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(line, (text) => {
         for (let at = 0; at <= text.length; at++) {
           if (tokenAt(text, at) === undefined) continue;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { redact } from '#client/lsp/redact';
 import { bySize } from '#test/testSize';
@@ -6,17 +6,20 @@ import { bySize } from '#test/testSize';
 const secret = fc.string({ unit: 'binary', minLength: 6 }).map((text) => `s3cr3t${text}`);
 
 describe('redacting a trace', () => {
-  it.each([undefined, 2, 4])('removes passwords and passphrases, indented by %s', (indent) => {
-    fc.assert(
-      fc.property(secret, secret, (password, passphrase) => {
-        const connection = { name: 'x', endpoints: ['a:1'], user: 'reader' };
-        const sent = JSON.stringify({ connection, password, passphrase }, null, indent);
-        const traced = redact(`Sending request 'etcdList/connect - (3)'.\nParams: ${sent}`);
-        expect(traced).not.toContain('s3cr3t');
-        expect(traced).toContain('"reader"');
-      }),
-    );
-  });
+  it.each([undefined, 2, 4])(
+    'removes passwords and passphrases, indented by %s',
+    async (indent) => {
+      await fc.assert(
+        fc.property(secret, secret, (password, passphrase) => {
+          const connection = { name: 'x', endpoints: ['a:1'], user: 'reader' };
+          const sent = JSON.stringify({ connection, password, passphrase }, null, indent);
+          const traced = redact(`Sending request 'etcdList/connect - (3)'.\nParams: ${sent}`);
+          expect(traced).not.toContain('s3cr3t');
+          expect(traced).toContain('"reader"');
+        }),
+      );
+    },
+  );
 
   it('removes the user and password of an endpoint', () => {
     const endpoints = ['http://me:hunter2@h:1', 'https://h:2'];

@@ -60,8 +60,8 @@ export function surroundings(server: FakeServer) {
     isTrusted: () => true,
     isBusy: () => false,
   } as unknown as ConstructorParameters<typeof Connections>[0]);
-  const log = vi.fn();
-  const focus = vi.fn();
+  const log = vi.fn<(line: string) => void>();
+  const focus = vi.fn<() => void>();
   const everywhere = new FakeMemory();
   const shared = { lsp, status, connections, memory, everywhere };
   const common: BridgeSetup = { ...shared, workbench, log, focus };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8 } from '#common/cluster/bytes';
 import { isGoPrintable } from '#common/go/goPrintable';
@@ -69,8 +69,8 @@ describe('goJsonString', () => {
     expect(goJsonString(bytes(0x61, 0xff, 0xe2, 0x82))).toBe('"a\ufffd\ufffd\ufffd"');
   });
 
-  it('round-trips through JSON.parse', () => {
-    fc.assert(
+  it('round-trips through JSON.parse', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(JSON.parse(goJsonString(text))).toBe(text);
       }),
@@ -92,11 +92,11 @@ describe('compareUtf8', () => {
     expect(compareUtf8('\u{1f600}', '\u{1f601}')).toBeLessThan(0);
   });
 
-  it('matches the byte order for any text', () => {
+  it('matches the byte order for any text', async () => {
     const text = fc.string({
       unit: fc.constantFrom('a', '\ud83d', '\ude00', '\ufffd', '\uffff', 'é', '\ue000'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (a, b) => {
         expect(Math.sign(compareUtf8(a, b))).toBe(Math.sign(compareBytes(utf8(a), utf8(b))));
       }),

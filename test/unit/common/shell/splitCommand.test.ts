@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { shellWord, untrustedShellWord } from '#common/shell/shellWord';
 import { splitShell } from '#common/shell/splitCommand';
@@ -109,9 +109,9 @@ describe('splitShell', () => {
     expect(wordPart(split('a=b').words[0]!, 2).encoding).toBe('shell');
   });
 
-  it('reverses shellWord', () => {
+  it('reverses shellWord', async () => {
     const word = fc.string({ unit: 'binary' }).filter((text) => !/[\r\n]/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 5 }), (texts) => {
         const whole = texts.map((text) => wellFormed(text));
         expect(words(whole.map((text) => shellWord(text)).join(' '))).toEqual(whole);
@@ -119,8 +119,8 @@ describe('splitShell', () => {
     );
   });
 
-  it('reverses untrustedShellWord', () => {
-    fc.assert(
+  it('reverses untrustedShellWord', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const whole = wellFormed(text).replaceAll('\0', '');
         expect(words(`x ${untrustedShellWord(whole)}`)[1]).toBe(whole);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import {
@@ -53,7 +53,7 @@ describe('encodeText', () => {
     .string({ unit: 'grapheme', maxLength: 20 })
     .filter((each) => !/[\p{C}\u0085\u2028\u2029]/u.test(each));
 
-  it('round-trips through YAML 1.1 and 1.2', () => {
+  it('round-trips through YAML 1.1 and 1.2', async () => {
     const special = fc.constantFrom(
       'yes',
       'no',
@@ -71,7 +71,7 @@ describe('encodeText', () => {
       "it's",
       '!a',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(text, special), (value) => {
         for (const version of ['1.1', '1.2'] as const) {
           expect(parseDocument(`k: ${encodeText(value, 'yaml')!}\n`, { version }).toJS()).toEqual({
@@ -88,8 +88,8 @@ describe('encodeText', () => {
     );
   });
 
-  it('round-trips through percent-encoding', () => {
-    fc.assert(
+  it('round-trips through percent-encoding', async () => {
+    await fc.assert(
       fc.property(text, (value) => {
         expect(decodeURIComponent(encodeText(value, 'percent')!)).toBe(value);
       }),

@@ -58,7 +58,7 @@ async function start(config: Partial<ConnectionConfig> = {}) {
   const sessions: ServerHttp2Session[] = [];
   let pings = 0;
   const server = createServer();
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined).resume();
     calls.push({ path: headers[':path'], stream });
   });

@@ -1,7 +1,7 @@
 /** Connections to addresses that do not lead to a healthy etcd. */
 import { readFileSync } from 'node:fs';
 import { createServer as createHttp } from 'node:http';
-import { createServer as createHttp2, type Http2Server } from 'node:http2';
+import { createServer as createHttp2, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
 import { createServer } from 'node:net';
 import { ServerCredentials, status } from '@grpc/grpc-js';
@@ -71,7 +71,7 @@ const rawServer = (onSocket: (socket: Socket) => void): Promise<string> =>
 
 async function http2Server(status: number, contentType: string, body: string): Promise<string> {
   const server = createHttp2();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined);
     stream.respond({ ':status': status, 'content-type': contentType });
     stream.end(body);

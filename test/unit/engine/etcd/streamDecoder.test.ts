@@ -1,5 +1,5 @@
 import { StreamDecoder as Original } from '@grpc/grpc-js/build/src/stream-decoder';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { StreamDecoder } from '#engine/etcd/streamDecoder';
 
@@ -18,10 +18,10 @@ function outputOf(decoder: Pick<StreamDecoder, 'write'>, data: Buffer, frameByte
   return output;
 }
 
-it('returns the same messages and errors as grpc-js, wherever the frames end', () => {
+it('returns the same messages and errors as grpc-js, wherever the frames end', async () => {
   const bodies = fc.array(fc.uint8Array({ maxLength: 10 }));
   const frames = fc.integer({ min: 1, max: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, frames, fc.constantFrom(-1, 8), (messages, frameBytes, max) => {
       const data = Buffer.concat(messages.map(framed));
       expect(outputOf(new StreamDecoder(max), data, frameBytes)).toEqual(

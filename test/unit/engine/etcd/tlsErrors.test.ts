@@ -152,7 +152,7 @@ describe('a client key', () => {
     ['Ed25519', generateKeyPairSync('ed25519')],
     ['P-384', generateKeyPairSync('ec', { namedCurve: 'P-384' })],
   ])('of type %s must belong to the first certificate of its file', (_, pair) => {
-    const key = pair.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+    const key = pair.privateKey.export({ type: 'pkcs8', format: 'pem' });
     const own = issueCertificate({ commonName: 'client', ...pair }, ca);
     const other = issueCertificate(ca, ca);
     const load = (file: string) => () =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { asciiYaml } from '#engine/kube/print/yaml';
@@ -25,10 +25,10 @@ it('marks a key that its escapes make too long for YAML', () => {
   expect(parse(asciiYaml(value))).toEqual(value);
 });
 
-it('prints only ASCII, which parses to the same values', () => {
+it('prints only ASCII, which parses to the same values', async () => {
   const units = Array.from('aé日🍰 \n\t\r"\\:#-1\0\x7f\x85\u2028\ufeff\uffff');
   const text = fc.string({ unit: fc.constantFrom(...units) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, fc.oneof(text, fc.array(text))), (data) => {
       const printed = asciiYaml({ data });
       expect(printed).toMatch(/^[\t\n -~]*$/);

@@ -9,7 +9,7 @@ import { jsonOf, objects, protobufOf } from './fixtures';
 const widget =
   '{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"a","labels":{"b":"c"}},"spec":{"size":1}}';
 
-it('refuses a mutated token, selector or value, or reads it the same after printing', () => {
+it('refuses a mutated token, selector or value, or reads it the same after printing', async () => {
   const stored = objects.flatMap((fixture) => {
     const { apiVersion, kind } = fixture;
     const values = [protobufOf(fixture), jsonOf(fixture)];
@@ -21,7 +21,7 @@ it('refuses a mutated token, selector or value, or reads it the same after print
     custom: true,
     value: utf8(widget),
   };
-  const samples = samplesWith([...stored, custom], 1, 200);
+  const samples = await samplesWith([...stored, custom], 1, 200);
   let accepted = 0;
   const count = bySize(2_000, 50_000);
   for (let number = 0; number < count; number++) {

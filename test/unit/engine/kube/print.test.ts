@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { parse, stringify } from 'yaml';
@@ -105,14 +105,14 @@ describe('protobuf objects', () => {
     expect(metadataOf(value)).toMatchObject({ finalizers: ['hold'] });
   });
 
-  it('print or throw a DecodeError, whatever the bytes', () => {
+  it('print or throw a DecodeError, whatever the bytes', async () => {
     const nest = (depth: number): Uint8Array => {
       let bytes: Uint8Array = Uint8Array.of(8, 1);
       for (let i = 0; i < depth; i++) bytes = field(2, bytes);
       return bytes;
     };
     print(encodeEnvelope('v1', 'Deep', nest(3000)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.boolean(), (bytes, inMeta) => {
         const raw = inMeta ? field(1, bytes) : bytes;
         for (const kind of ['Pod', 'Secret']) {
@@ -150,8 +150,8 @@ describe('JSON objects', () => {
     expect(stringify(value)).toContain('big: 9007199254740993');
   });
 
-  it('print as JSON.stringify does', () => {
-    fc.assert(
+  it('print as JSON.stringify does', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         const value = JSON.parse(text) as JsonObject;
         expect(indentedJson(value)).toBe(JSON.stringify(value, null, 2));

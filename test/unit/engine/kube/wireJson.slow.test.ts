@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { concatBytes, utf8 } from '#common/cluster/bytes';
@@ -79,11 +79,11 @@ describe('JSON straight from stored bytes', () => {
     expect(printed.value).toHaveProperty(['metadata', 'x-undecoded', String(number)]);
   });
 
-  it('prints a changed object as its value is printed, or not at all', () => {
+  it('prints a changed object as its value is printed, or not at all', async () => {
     const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(3), fc.nat(255)));
     const changes = fc.array(change, { minLength: 1, maxLength: 3 });
     const counts = { printed: 0, left: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...stored), changes, fc.boolean(), (whole, bytes, drops) => {
         const value = whole.slice();
         const { apiVersion, kind, metadata, encoding, fields } = decode(whole);
@@ -147,7 +147,7 @@ describe('JSON straight from stored bytes', () => {
     expect(isPrinted(of('apps/v1', 'StatefulSet'))).toBe(false);
   });
 
-  it('prints any field set as its value is printed', () => {
+  it('prints any field set as its value is printed', async () => {
     const letters = fc.string({ unit: fc.constantFrom(...'ab1!#"\\é:'.split('')), maxLength: 3 });
     const names = fc.oneof(
       fc.constantFrom('.', '9', '10', 'x-undecoded', '__proto__'),
@@ -163,7 +163,7 @@ describe('JSON straight from stored bytes', () => {
       ),
     }));
     const damage = fc.tuple(fc.nat(60), fc.nat(1), fc.constantFrom('', ...'{}",: '.split('')));
-    fc.assert(
+    await fc.assert(
       fc.property(set, damage, (text, [at, cut, added]) => {
         expect(isPrinted(withFieldSet(text))).toBe(true);
         expect(isPrinted(withFieldSet(text.slice(0, at) + added + text.slice(at + cut)))).toBe(

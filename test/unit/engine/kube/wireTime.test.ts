@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { concatBytes, utf8 } from '#common/cluster/bytes';
@@ -30,10 +30,10 @@ function isPrinted(bytes: Uint8Array, end = bytes.length): boolean {
 }
 
 describe('a time straight from stored bytes', () => {
-  it('equals the general printer from 1978 to 3058', () => {
+  it('equals the general printer from 1978 to 3058', async () => {
     const [min, max] = [2 ** 28, 2 ** 35 - 1];
     const edges = fc.constantFrom(min, 1_709_251_199, 1_709_251_200, max);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(edges, fc.integer({ min, max })), (seconds) => isPrinted(time(seconds))),
       runs(200, 5000),
     );

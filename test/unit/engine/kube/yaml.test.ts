@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { UNSAFE } from '#engine/kube/print/json';
 import { yamlText } from '#engine/kube/print/yaml';
@@ -35,8 +35,8 @@ const { value } = fc.letrec<{ value: JsonValue }>((tie) => ({
   ),
 }));
 
-it('prints any value as the YAML library does', () => {
-  fc.assert(fc.property(value, expectAsLibrary), runs(300, 3000));
+it('prints any value as the YAML library does', async () => {
+  await fc.assert(fc.property(value, expectAsLibrary), runs(300, 3000));
 });
 
 it('prints each character at the start, in the middle and at the end as the library does', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   fieldSelectorOf,
@@ -125,8 +125,8 @@ const selection = fc.record({
 const mapOf = (given: Texts): Map<string, string> => new Map(Object.entries(given));
 
 describe('an index', () => {
-  it('counts the same objects as matching each one', () => {
-    fc.assert(
+  it('counts the same objects as matching each one', async () => {
+    await fc.assert(
       fc.property(objects, fc.array(selection, { maxLength: 3 }), (all, selections) => {
         const naive = all.filter(({ labels, fields }) =>
           selections.some(
@@ -140,8 +140,8 @@ describe('an index', () => {
     );
   });
 
-  it('counts a single requirement as its selector would', () => {
-    fc.assert(
+  it('counts a single requirement as its selector would', async () => {
+    await fc.assert(
       fc.property(objects, requirement, fieldRequirement, (all, label, field) => {
         const index = indexOf(all);
         const labelled = all.filter(({ labels }) =>
@@ -154,8 +154,8 @@ describe('an index', () => {
     );
   });
 
-  it('knows keys and values with their counts', () => {
-    fc.assert(
+  it('knows keys and values with their counts', async () => {
+    await fc.assert(
       fc.property(objects, (all) => {
         const index = indexOf(all);
         const keys = new Map<string, number>();

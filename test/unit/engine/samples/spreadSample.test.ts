@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, prefixEnd, utf8 } from '#common/cluster/bytes';
 import { EtcdError } from '#engine/etcd/errors';
@@ -174,7 +174,7 @@ describe('findSplitKeys', () => {
   it('returns distinct existing keys with their ranks, in order', async () => {
     const name = fc.string({ minLength: 1, maxLength: 8, unit: 'grapheme' });
     await fc.assert(
-      fc.asyncProperty(fc.uniqueArray(name, { minLength: 1, maxLength: 60 }), async (names) => {
+      fc.property(fc.uniqueArray(name, { minLength: 1, maxLength: 60 }), async (names) => {
         const { found, asked, keys } = await places(names.map((each) => `/${each}`));
         expect(asked).toBeLessThanOrEqual(24);
         expect(found[0]?.rank).toBe(0);
@@ -185,9 +185,9 @@ describe('findSplitKeys', () => {
     );
   });
 
-  it('cuts a part strictly between its ends', () => {
+  it('cuts a part strictly between its ends', async () => {
     const key = fc.uint8Array({ minLength: 0, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(key, key, fc.nat(6), (a, b, shared) => {
         const [low, high] = compareBytes(a, b) <= 0 ? [a, b] : [b, a];
         const part = { key: low, rank: 0, next: high, nextRank: 9, shared };

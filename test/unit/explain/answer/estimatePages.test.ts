@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   doubling,
@@ -107,9 +107,9 @@ function slow(keys: readonly boolean[], limit: number, pager: Pager) {
   }
 }
 
-it('matches a key-by-key simulation, wherever the matches are', () => {
+it('matches a key-by-key simulation, wherever the matches are', async () => {
   const kept = fc.array(fc.boolean(), { maxLength: 400 });
-  fc.assert(
+  await fc.assert(
     fc.property(kept, fc.integer({ min: 1, max: 60 }), fc.boolean(), (keys, limit, grows) => {
       const places = keys.flatMap((isSelected, i) => (isSelected ? [i + 1] : []));
       const pager = grows ? doubling : naive;

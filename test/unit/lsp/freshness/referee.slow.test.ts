@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { bySize } from '#test/testSize';
 import { EVENTS, findStaleAnswers } from './referee';

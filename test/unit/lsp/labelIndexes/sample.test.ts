@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bySize, runs } from '#test/testSize';
 import { pod, putPods, ready, rig, type PodGiven, type Rig } from './support';
@@ -72,7 +72,7 @@ describe('a sample', () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 40 }), { minLength: 10, maxLength: 10 });
     const goals = fc.integer({ min: 10, max: 300 });
     await fc.assert(
-      fc.asyncProperty(sizes, goals, async (counts, sampleObjects) => {
+      fc.property(sizes, goals, async (counts, sampleObjects) => {
         const made = await rig({ exactUpTo: 0, sampleObjects });
         TEN.forEach((namespace, n) => {
           for (let i = 0; i < (counts[n] ?? 0); i++) {

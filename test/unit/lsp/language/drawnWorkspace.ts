@@ -1,5 +1,5 @@
 /** Random workspaces, and what a user does in them. Names and labels are few, so that objects meet. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import type { EditorSession } from './editorSession';
 

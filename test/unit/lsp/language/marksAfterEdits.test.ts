@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { MAX_KEYS } from '#selectors/language/across/readers';
 import { tempFolder } from '#test/tempFolder';
@@ -52,7 +52,7 @@ test('shows the marks of a new server after any edits, saves, renames and deleti
   const burst = fc.array(drawnStep, { minLength: 1, maxLength: 2 });
   const bursts = fc.array(burst, { minLength: 1, maxLength: 8 });
   let marks = 0;
-  const property = fc.asyncProperty(drawnFiles, bursts, async (files, all) => {
+  const property = fc.property(drawnFiles, bursts, async (files, all) => {
     const editor = await start(files);
     for (const steps of all) {
       for (const step of steps) {

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CompletionList } from 'vscode-languageserver/node';
 import { qualifiedName } from '#common/cluster/groupResource';
@@ -130,16 +130,18 @@ function settingFor(kind: FileKind, name: string): unknown {
   return defaults[`[${FILE_KINDS[kind].languageId}]`]?.[name];
 }
 
-function drawLines(kind: FileKind) {
+async function drawLines(kind: FileKind) {
   const all = validLines().filter((each) => each.kind === kind);
   const count = Math.min(all.length, isAll ? Infinity : LINES_PER_KIND);
-  return fc.sample(fc.subarray(all, { minLength: count, maxLength: count }), 1).flat();
+  return (
+    await fc.sample(fc.subarray(all, { minLength: count, maxLength: count }), { numRuns: 1 })
+  ).flat();
 }
 
 /** Gives each line one way to type it. The seed decides which. */
-function drawTypings(kind: FileKind) {
-  const drawn = drawLines(kind);
-  const choices = fc.sample(fc.noBias(fc.nat()), drawn.length);
+async function drawTypings(kind: FileKind) {
+  const drawn = await drawLines(kind);
+  const choices = await fc.sample(fc.noBias(fc.nat()), { numRuns: drawn.length });
   return drawn.map(({ above, line }, i) => {
     const ways = Object.entries(waysToType(line));
     const [way, typing] = ways[choices[i]! % ways.length]!;
@@ -171,7 +173,7 @@ describe.each([
     for (const kind of Object.keys(FILE_KINDS) as FileKind[]) {
       const acceptsOnEnter = settingFor(kind, 'editor.acceptSuggestionOnEnter') !== 'off';
       const server = { triggers: TRIGGERS, match, list: (text: string) => editor.list(kind, text) };
-      for (const typing of drawTypings(kind)) {
+      for (const typing of await drawTypings(kind)) {
         const { outcome, result, rest, offers } = await pressKeys(server, typing);
         const [before, behind] = typing.end;
         const place = `${kind}, ${typing.way}: ${before.trim()}‸${behind}`;

@@ -1,5 +1,5 @@
 /** The panel's strips, from the requests of the real engine. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes } from '#common/cluster/bytes';
 import { systemClock } from '#common/time/clock';
@@ -60,7 +60,7 @@ it('splits the range into parts that add up, and that agree with the receipt and
   );
   const selectors = fc.constantFrom('app=web', 'app=none', '');
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       objects,
       fc.integer({ min: 1, max: 9 }),
       selectors,

@@ -1,5 +1,5 @@
 /** Every code action that rewrites a selector keeps its meaning and the text around it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CodeAction } from '#selectors/language/diagnostics';
 import { openDocument } from '#selectors/language/openDocument';
@@ -174,9 +174,9 @@ const INSTEAD = 'Convert to matchLabels and matchExpressions';
 const STEP = 9;
 
 /** Applies and checks every code action, and returns how many there were. */
-function tried(documents: fc.Arbitrary<string>, uri: string): number {
+async function tried(documents: fc.Arbitrary<string>, uri: string): Promise<number> {
   let count = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(documents, fc.boolean(), fc.nat(STEP - 1), (document, isCrLf, first) => {
       const written = isCrLf ? document.replaceAll('\n', '\r\n') : document;
       const file = openDocument({ uri, languageId: '', text: written })!;
@@ -199,15 +199,15 @@ function tried(documents: fc.Arbitrary<string>, uri: string): number {
 }
 
 describe('code actions keep the meaning of a selector', () => {
-  it('in objects', () => {
-    expect(tried(manifest, 'a.yaml')).toBeGreaterThan(bySize(0, 20));
+  it('in objects', async () => {
+    expect(await tried(manifest, 'a.yaml')).toBeGreaterThan(bySize(0, 20));
   });
 
-  it('in YAML strings', () => {
-    expect(tried(inYaml, 'a.yaml')).toBeGreaterThan(bySize(10, 50));
+  it('in YAML strings', async () => {
+    expect(await tried(inYaml, 'a.yaml')).toBeGreaterThan(bySize(10, 50));
   });
 
-  it('in queries', () => {
-    expect(tried(inQueries, 'a.etcdlist')).toBeGreaterThan(bySize(10, 50));
+  it('in queries', async () => {
+    expect(await tried(inQueries, 'a.etcdlist')).toBeGreaterThan(bySize(10, 50));
   });
 });

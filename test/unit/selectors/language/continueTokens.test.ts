@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import {
@@ -175,8 +175,8 @@ describe('a token in a text', () => {
     },
   );
 
-  it('never throws on random input', () => {
-    fc.assert(
+  it('never throws on random input', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), (text) => {
         for (const each of [text, base64(text), base64(`{"v":"meta.k8s.io/v1",${text}}`)]) {
           const facts = explainToken(pastedToken(each).token, prefix);
@@ -241,8 +241,8 @@ describe('explainToken', () => {
 });
 
 describe('escapeText', () => {
-  it('round-trips through unescapeText', () => {
-    fc.assert(
+  it('round-trips through unescapeText', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const shown = escapeText(text);
         expect(unescapeTokenText(shown)).toBe(text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { inspectLink } from '#lsp/tokens/tokenHover';
 import { encodeTokenFields, explainToken } from '#selectors/language/explainContinueToken';
@@ -27,8 +27,8 @@ const acting = /[&<>\\`*_{}[\]()#+\-!|~@/"'$\n]|(?![ ])[\p{Cc}\p{Cf}]/u;
 const unescaped = (text: string): string => text.replaceAll(/&#\d+;/g, '');
 
 describe('the Markdown of a token', () => {
-  it('escapes every part of the token', () => {
-    fc.assert(
+  it('escapes every part of the token', async () => {
+    await fc.assert(
       fc.property(nasty, nasty, fc.bigInt(-5n, 5n), (version, start, revision) => {
         for (const each of ['meta.k8s.io/v1', version]) {
           const token = encodeTokenFields(each, revision, start);
@@ -41,8 +41,8 @@ describe('the Markdown of a token', () => {
     );
   });
 
-  it('has an Inspect link that carries the whole token safely', () => {
-    fc.assert(
+  it('has an Inspect link that carries the whole token safely', async () => {
+    await fc.assert(
       fc.property(nasty, (text) => {
         const link = inspectLink(text);
         const [, argument = ''] =

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   parseFieldSelector,
@@ -83,9 +83,9 @@ const RUNS = runs(20, 80);
 const MIN_COUNT = bySize(1, 3);
 
 describe('a selector has the same errors at the same characters in every form', () => {
-  it('for label selectors', () => {
+  it('for label selectors', async () => {
     const tally = new Tally();
-    fc.assert(
+    await fc.assert(
       fc.property(text(labelPiece), (selector) => {
         const right = outcome(() => parseLabelSelector(selector));
         tally.compare(selector, right, (form) => labelsIn(form, selector));
@@ -95,9 +95,9 @@ describe('a selector has the same errors at the same characters in every form', 
     tally.expectEnough(MIN_COUNT);
   });
 
-  it('for field selectors', () => {
+  it('for field selectors', async () => {
     const tally = new Tally();
-    fc.assert(
+    await fc.assert(
       fc.property(text(common), (selector) => {
         const right = outcome(() => parseFieldSelector(selector));
         tally.compare(selector, right, (form) => fieldsIn(form, selector));

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Position, TextDocument } from 'vscode-languageserver-textdocument';
 import { parseAllDocuments, stringify } from 'yaml';
@@ -273,10 +273,10 @@ it.each<[string, readonly Files[], readonly string[]]>([
   ],
   [
     'random Kustomize trees',
-    fc.sample(randomBuild, bySize(6, 100)),
+    await fc.sample(randomBuild, { numRuns: bySize(6, 100) }),
     ['Convert to matchExpressions'],
   ],
-  ['random objects', fc.sample(randomObjects, bySize(4, 30)), ['Remove']],
+  ['random objects', await fc.sample(randomObjects, { numRuns: bySize(4, 30) }), ['Remove']],
 ])(
   'offers no action that picks a side in %s',
   async (_, inputs, expected) => {

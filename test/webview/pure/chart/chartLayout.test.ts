@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_PAGE_KEYS } from '#protocol/costs/doublingPages';
 import type { PageRead } from '#protocol/costs/estimate';
@@ -46,9 +46,9 @@ describe('the chart', () => {
     expect(heights).toEqual([0, 1, BARS_HEIGHT - 1, BARS_HEIGHT]);
   });
 
-  it('labels the first pages and the last, and fits any number into any width', () => {
+  it('labels the first pages and the last, and fits any number into any width', async () => {
     const counts = fc.integer({ min: 1, max: 3000 });
-    fc.assert(
+    await fc.assert(
       fc.property(counts, fc.integer({ min: 200, max: 3000 }), (count, width) => {
         const { bars, middle, extent } = layout(doubling(100, count), width);
         const labelled = bars.filter(({ isLabelled }) => isLabelled).map(({ index }) => index);
@@ -69,9 +69,9 @@ describe('the chart', () => {
     expect([earlier?.count, middle]).toEqual([14, undefined]);
   });
 
-  it('gives all bars one width, and counts every page, wherever the newest page begins', () => {
+  it('gives all bars one width, and counts every page, wherever the newest page begins', async () => {
     const counts = fc.tuple(fc.nat(300), fc.integer({ min: 1, max: 40 }));
-    fc.assert(
+    await fc.assert(
       fc.property(counts, fc.integer({ min: 380, max: 2000 }), ([newest, count], width) => {
         const pages = [...doubling(100, newest), ...doubling(100, count)];
         const { bars, earlier, middle, extent } = layoutChart(pages, width, 10_000, [], newest);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { GridSort, ListRow } from '#protocol/model';
 import { arrange } from '../../../../webview/panel/rows/arrange';
@@ -66,9 +66,9 @@ describe('the order of rows', () => {
     expect(arranged(rows, '!running', null).order).toHaveLength(0);
   });
 
-  it('matches a stable sort by any column', () => {
+  it('matches a stable sort by any column', async () => {
     const columns = ['namespace', 'name', 'labels', 'age', 'version', 'size'] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.nat({ max: 40 }), { maxLength: 300 }),
         fc.constantFrom(...columns),

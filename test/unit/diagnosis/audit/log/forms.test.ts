@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromAuditEvent } from '#diagnosis/audit/log/forms/auditEvent';
 import { fromEventLine } from '#diagnosis/audit/log/forms/eventLine';
@@ -75,10 +75,10 @@ describe('an audit event', () => {
     expect(fromEventLine(text)).toEqual(fromAuditEvent(event('a', changes)));
   });
 
-  it('has the right time on any day', () => {
+  it('has the right time on any day', async () => {
     const range = { min: new Date('2000-01-01'), max: new Date('2999-12-31'), noInvalidDate: true };
     const days = ['2028-02-29', '2028-03-01', '2100-03-01', '2400-02-29', '2027-01-01'];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.date(range), (date) => {
         const stageTimestamp = date.toISOString().replace('Z', '000Z');
         expect(fromEventLine(line('a', { stageTimestamp }))?.stageAt).toBe(date.getTime());
@@ -87,7 +87,7 @@ describe('an audit event', () => {
     );
   });
 
-  it('is never read differently without JSON.parse', () => {
+  it('is never read differently without JSON.parse', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'a"\\{},:é\n'.split('')), maxLength: 4 });
     const changes = fc.record(
       {
@@ -99,7 +99,7 @@ describe('an audit event', () => {
       },
       { requiredKeys: [], noNullPrototype: true },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (each) => {
         expect([undefined, fromAuditEvent(event('a', each))]).toContainEqual(
           fromEventLine(line('a', each)),

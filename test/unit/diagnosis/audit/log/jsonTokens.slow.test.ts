@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createScanner } from 'jsonc-parser';
 import { expect, it } from 'vitest';
 import { JsonTokens, type JsonToken } from '#diagnosis/audit/log/jsonTokens';
@@ -23,11 +23,11 @@ function scannedTokensOf(text: string): JsonToken[] {
   return all;
 }
 
-it('gives the tokens of the scanner for any text', () => {
+it('gives the tokens of the scanner for any text', async () => {
   const parts = [...'"""\\\\{}[],: \t\r\0/-.07aé'.split(''), '\\n', '\\u0026', '\\ud8', 'null'];
   const damaged = fc.string({ unit: fc.constantFrom(...parts), maxLength: 30, size: 'max' });
   const indented = fc.jsonValue().map((value) => JSON.stringify(value, undefined, 2));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(damaged, indented), (text) => {
       expect(tokensOf(text)).toEqual(scannedTokensOf(text));
     }),

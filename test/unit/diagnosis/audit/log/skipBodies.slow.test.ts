@@ -1,5 +1,5 @@
 import { parseJson } from '#common/input/parseJson';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromLineWithBodies } from '#diagnosis/audit/log/forms/skipBodies';
 import { someOf } from '#test/testSize';
@@ -29,9 +29,9 @@ function* damaged(text: string, from: number, characters: string): Generator<str
 }
 
 describe('the bodies of an audit event', () => {
-  it('are skipped, whatever they hold', () => {
+  it('are skipped, whatever they hold', async () => {
     const value = fc.jsonValue({ stringUnit: 'binary' });
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (sent, returned) => {
         const text = line('a', { level, requestObject: [sent], responseObject: { returned } });
         expect(fromLineWithBodies(text)).toEqual(request('a'));

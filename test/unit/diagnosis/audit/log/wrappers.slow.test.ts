@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_DEPTH, MAX_TEXT_LENGTH } from '#diagnosis/audit/log/limits';
 import { bySize } from '#test/testSize';
@@ -302,7 +302,7 @@ describe('what is not a request', () => {
   it('finds the next line after any text', async () => {
     const piece = fc.constantFrom(...'{}[]",:\\ \n1a'.split(''), '"responseObject":', '{"a":');
     await fc.assert(
-      fc.asyncProperty(fc.array(piece, { maxLength: 40 }), async (pieces) => {
+      fc.property(fc.array(piece, { maxLength: 40 }), async (pieces) => {
         expect((await read(`${pieces.join('')}\n${line('a')}`)).ids).toEqual(['a']);
       }),
     );

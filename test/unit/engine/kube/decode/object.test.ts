@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError } from '#engine/kube/decode/errors';
 import { decodeObject } from '#engine/kube/decode/object';
@@ -119,9 +119,9 @@ describe('damaged protobuf', () => {
   });
 
   const magics = [[0x6b, 0x38, 0x73, 0], [0xd9, 0xd9, 0xf7], [0x7b], [], [...utf8('k8s:enc:')]];
-  it('throws only DecodeError, whatever follows the magic bytes', () => {
+  it('throws only DecodeError, whatever follows the magic bytes', async () => {
     const some = fc.uint8Array({ maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...magics),
         some,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
@@ -227,7 +227,7 @@ describe('a search and the printed JSON', () => {
   });
   const anyPrinted = fc.constantFrom(...printed);
 
-  it('agree on any part of any string, in its own object and in another', () => {
+  it('agree on any part of any string, in its own object and in another', async () => {
     const property = fc.property(
       anyPrinted,
       anyPrinted,
@@ -252,10 +252,10 @@ describe('a search and the printed JSON', () => {
         }
       },
     );
-    fc.assert(property, runs(500, 10_000));
+    await fc.assert(property, runs(500, 10_000));
   });
 
-  it('agree on any part of the base64 of a binary field, known or not', () => {
+  it('agree on any part of the base64 of a binary field, known or not', async () => {
     const anyBytes = fc.uint8Array({ maxLength: 20 });
     const property = fc.property(anyBytes, fc.nat(), fc.nat(15), (rest, start, length) => {
       // With this first byte, the bytes are neither text nor a message.
@@ -267,10 +267,10 @@ describe('a search and the printed JSON', () => {
         expect(foundIn(value, text)).not.toBe('');
       }
     });
-    fc.assert(property, runs(300, 10_000));
+    await fc.assert(property, runs(300, 10_000));
   });
 
-  it('agree on any text in a custom resource, however JSON escapes it', () => {
+  it('agree on any text in a custom resource, however JSON escapes it', async () => {
     const anyText = fc.string({ unit: 'grapheme', minLength: 1 });
     const escape = (unit: string): string =>
       `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
@@ -278,7 +278,7 @@ describe('a search and the printed JSON', () => {
       const json = escapesAll ? `"${text.split('').map(escape).join('')}"` : JSON.stringify(text);
       expect(foundIn(widget(json), text)).not.toBe('');
     });
-    fc.assert(property, runs(200, 5000));
+    await fc.assert(property, runs(200, 5000));
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FieldTransform, Span } from '#engine/kube/selectors/index';
 import {
@@ -102,8 +102,8 @@ describe('any text', () => {
     ...[' ', '\0', '😀', '\ud800', '\udc00', 'é', '\uffff', "'"],
   );
 
-  it('parses, or fails with a SelectorError whose span is inside the text', () => {
-    fc.assert(
+  it('parses, or fails with a SelectorError whose span is inside the text', async () => {
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         const text = pieces.join('');
         const { error, selector } = parseFieldSelectorDetailed(text);
@@ -117,8 +117,8 @@ describe('any text', () => {
     );
   });
 
-  it('round-trips through escaping', () => {
-    fc.assert(
+  it('round-trips through escaping', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.array(piece), (text, pieces) => {
         for (const value of [text, pieces.join('')]) {
           expect(unescapeFieldValue(escapeFieldValue(value))).toBe(value);
@@ -127,13 +127,13 @@ describe('any text', () => {
     );
   });
 
-  it('round-trips through toString', () => {
+  it('round-trips through toString', async () => {
     const requirement = fc.record({
       field: fc.constantFrom('a', 'b', 'metadata.name', 'é'),
       operator: fc.constantFrom('=' as const, '!=' as const),
       value: fc.array(piece).map((pieces) => pieces.join('')),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(requirement), (requirements) => {
         const once = parseFieldSelector(fieldSelectorOf(requirements).toString());
         const twice = parseFieldSelector(once.toString());

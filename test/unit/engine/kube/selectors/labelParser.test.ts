@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Span } from '#engine/kube/selectors/index';
 import {
@@ -57,7 +57,7 @@ describe('tokens', () => {
     ]);
   });
 
-  it('cover every character except whitespace and NULs, in order', () => {
+  it('cover every character except whitespace and NULs, in order', async () => {
     const piece = fc.constantFrom(
       'a',
       'in',
@@ -73,7 +73,7 @@ describe('tokens', () => {
       '😀',
       '\t',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         const text = pieces.join('');
         let at = 0;
@@ -230,9 +230,9 @@ describe('any text', () => {
     }
   };
 
-  it('parses, or fails with a SelectorError whose span is inside the text', () => {
-    fc.assert(fc.property(fc.string({ unit: 'binary' }), check), runs(100, 500));
-    fc.assert(
+  it('parses, or fails with a SelectorError whose span is inside the text', async () => {
+    await fc.assert(fc.property(fc.string({ unit: 'binary' }), check), runs(100, 500));
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         check(pieces.join(''));
       }),
@@ -240,7 +240,7 @@ describe('any text', () => {
     );
   });
 
-  it('round-trips through toString', () => {
+  it('round-trips through toString', async () => {
     const value = fc.constantFrom('', 'a', 'B', '1.x', 'in', 'notin');
     const key = fc.constantFrom('a', 'b', 'in', 'x.y/z', 'notin');
     const requirement = fc.oneof(
@@ -252,7 +252,7 @@ describe('any text', () => {
       key,
       key.map((name) => `!${name}`),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(requirement, { maxLength: 11 }), (requirements) => {
         const once = parseLabelSelector(requirements.join(' , '));
         const twice = parseLabelSelector(once.toString());

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, toHex, utf8 } from '#common/cluster/bytes';
 import { MvccStore, rangeEndOf } from '#engine/sources/demo/mvcc';
@@ -102,8 +102,8 @@ function expectCounts(
 }
 
 describe('MvccStore', () => {
-  it('agrees with a naive model at every revision', () => {
-    fc.assert(
+  it('agrees with a naive model at every revision', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), key, key, (steps, from, to) => {
         const store = new MvccStore();
         const model = new Model();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeRangeResponse, encodeRangeStreamResponse } from '#engine/sources/demo/rangeEncoding';
 import { rangeResponse, rangeStreamResponse } from '#engine/etcd/rpc/codecs';
@@ -6,8 +6,8 @@ import { runs } from '#test/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';
 
 describe('the encoding of range replies', () => {
-  it('produces the same bytes as the general codec', () => {
-    fc.assert(
+  it('produces the same bytes as the general codec', async () => {
+    await fc.assert(
       fc.property(arbitraryRangeResponse, (one) => {
         const whole = Buffer.from(encodeRangeResponse(one));
         expect(whole.equals(rangeResponse.encode(one))).toBe(true);

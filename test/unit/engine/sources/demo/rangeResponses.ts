@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RangeResponse } from '#engine/etcd/rpc/messages';
 
 /** Covers every varint length evenly, including both ends of each. */

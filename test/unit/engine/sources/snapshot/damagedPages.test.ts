@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findDamage } from '#engine/sources/snapshot/findDamage';
 import {
@@ -64,7 +64,7 @@ const withHash = (bytes: Buffer, hashed = bytes): Buffer =>
 it(`reports what a damaged snapshot has lost, except for ${SILENT_LOSSES}`, async () => {
   const outcomes = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(damagedCopies(snapshots), async (damage) => {
+    fc.property(damagedCopies(snapshots), async (damage) => {
       outcomes.add(await judge(file, damage()));
     }),
     runs(8, 1000),

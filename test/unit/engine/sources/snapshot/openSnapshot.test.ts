@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runApp } from '#cli/app';
 import { prefixEnd, utf8, utf8Lossy } from '#common/cluster/bytes';
@@ -119,7 +119,7 @@ describe('a snapshot', () => {
       byte: fc.nat(255),
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(change, { minLength: 1, maxLength: 8 }),
         fc.option(fc.nat(small.length)),
         async (changes, length) => {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '#common/cluster/bytes';
 import { CachedItem } from '#engine/store/cache/cachedItem';
@@ -48,9 +48,9 @@ const listed = (view: CacheView<string> | undefined): string[] | undefined =>
   view?.range(sortKey(prefix), sortKeyAfterPrefix(prefix)).map(({ object }) => object);
 
 describe('sortKey', () => {
-  it('round-trips the bytes and sorts in etcd’s order', () => {
+  it('round-trips the bytes and sorts in etcd’s order', async () => {
     const keys = fc.array(fc.uint8Array({ maxLength: 6 }), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (all) => {
         const byText = [...all].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
         const byBytes = [...all].sort((a, b) => Buffer.compare(a, b));
@@ -70,9 +70,9 @@ describe('Contents', () => {
     gap: fc.integer({ min: 0, max: 2 }),
   });
 
-  it('matches a model at every revision, and in every snapshot', () => {
+  it('matches a model at every revision, and in every snapshot', async () => {
     const changes = fc.array(change, { minLength: 1, maxLength: 400 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...names)), changes, (first, all) => {
         const { contents, reached } = contentsOf();
         const model = new Map<string, string>();
@@ -117,9 +117,9 @@ describe('Contents', () => {
     );
   });
 
-  it('counts its bytes, and resets them when dropped', () => {
+  it('counts its bytes, and resets them when dropped', async () => {
     const changes = fc.array(change, { minLength: 1, maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(changes, fc.integer({ min: 0, max: 2000 }), (all, pauseMs) => {
         let time = 0;
         const { contents } = contentsOf({ now: () => time });

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Queue } from '#engine/store/cache/queue';
 import { runs } from '#test/testSize';
 
 type Step = { readonly push: number } | { readonly shift: number } | 'pop' | 'clear';
 
-it('behaves like an array after any sequence of operations', () => {
+it('behaves like an array after any sequence of operations', async () => {
   // Large enough that the queue sometimes drops its consumed front.
   const many = fc.integer({ min: 1, max: 2500 });
   const step = fc.oneof(
@@ -13,7 +13,7 @@ it('behaves like an array after any sequence of operations', () => {
     { weight: 5, arbitrary: many.map((count): Step => ({ shift: count })) },
     fc.constantFrom<Step>('pop', 'pop', 'clear'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
       const queue = new Queue<number>();
       let model: number[] = [];

@@ -1,5 +1,5 @@
 /** The label and the limit of the panel's link "See the pages double", judged by the engine. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { compareBytes } from '#common/cluster/bytes';
 import type { EtcdReader } from '#engine/etcd/interfaces';
@@ -48,7 +48,7 @@ const firstLimits = fc.integer({ min: 1, max: 60 });
 it('chooses a list that takes at least three requests and ends within the rows', async () => {
   let offers = 0;
   await fc.assert(
-    fc.asyncProperty(clusters, firstLimits, async (pods, firstLimit) => {
+    fc.property(clusters, firstLimits, async (pods, firstLimit) => {
       const rows = pods.slice(0, firstLimit);
       const query = doublingQuery(rows, rows.length === pods.length);
       if (!query) return;
@@ -65,7 +65,7 @@ it('chooses a list that takes at least three requests and ends within the rows',
 
 it('offers nothing only if no label and limit take three requests', async () => {
   await fc.assert(
-    fc.asyncProperty(clusters, async (pods) => {
+    fc.property(clusters, async (pods) => {
       if (doublingQuery(pods, true)) return;
       for (const label of new Set(pods.flatMap(({ labels }) => labels.map((l) => l.join('='))))) {
         for (let limit = 1; limit <= pods.length; limit++) {

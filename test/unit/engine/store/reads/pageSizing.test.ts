@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { doublePageSize } from '#protocol/costs/doublingPages';
 import { AdaptivePages } from '#engine/store/reads/adaptivePages';
@@ -70,8 +70,8 @@ const limits = fc.oneof(
 );
 
 describe('adaptive pages', () => {
-  it('take at most one request more than doubling, for any distribution of matches', () => {
-    fc.assert(
+  it('take at most one request more than doubling, for any distribution of matches', async () => {
+    await fc.assert(
       fc.property(fc.oneof(clustered, spread, random), limits, (matches, limit) => {
         const ours = byAdapting(matches, limit);
         const theirs = byDoubling(matches, limit);
@@ -83,8 +83,8 @@ describe('adaptive pages', () => {
     );
   });
 
-  it('start at the limit, stay within 10,000 keys, and fetch at most five times the keys examined', () => {
-    fc.assert(
+  it('start at the limit, stay within 10,000 keys, and fetch at most five times the keys examined', async () => {
+    await fc.assert(
       fc.property(fc.oneof(clustered, spread, random), limits, (matches, limit) => {
         const { pages, fetched, examined } = byAdapting(matches, limit);
         expect(pages[0]).toBe(limit);
@@ -178,7 +178,7 @@ describe('page sizing', () => {
       maxLength: 8,
     });
     await fc.assert(
-      fc.asyncProperty(small, fc.integer({ min: 1, max: 60 }), async (runs, limit) => {
+      fc.property(small, fc.integer({ min: 1, max: 60 }), async (runs, limit) => {
         const matches = runs.flatMap(([length, matched]) => Array<boolean>(length).fill(matched));
         const doubled = await listed(matches, BigInt(limit), {});
         for (const pageSizing of ['fixed', 'adaptive'] as const) {

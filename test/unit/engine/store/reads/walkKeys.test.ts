@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { latin1, prefixEnd, utf8 } from '#common/cluster/bytes';
 import type { EtcdErrorCode } from '#engine/etcd/errors';
@@ -40,7 +40,7 @@ it.each(['3.6.0', '3.7.0'])(
     const folder = fc.tuple(name, fc.constantFrom(0, 0, 1, 3, 24, 30, 100, 600));
     const stored = fc.array(folder, { minLength: 10, maxLength: 40 });
     const [parents, limits] = [fc.constantFrom('', '/', 'a'), fc.constantFrom(1, 7, 12, 5000)];
-    const property = fc.asyncProperty(stored, parents, limits, async (all, parent, limit) => {
+    const property = fc.property(stored, parents, limits, async (all, parent, limit) => {
       const written = all.flatMap(([path, size]) =>
         size === 0 ? [parent + path] : times(size, (i) => `${parent}${path}/${i || ''}`),
       );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { WatchPosition } from '#engine/store/watch/watchPosition';
 
@@ -46,27 +46,32 @@ describe('WatchPosition', () => {
     expect(position.resume()).toBe(10n);
   });
 
-  it('delivers each event once, wherever the watch is split or broken', () => {
+  it('delivers each event once, wherever the watch is split or broken', async () => {
     const history = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 8 });
     const breaks = fc.array(fc.integer({ min: 0, max: 12 }), { maxLength: 6 });
-    fc.assert(
-      fc.property(history, breaks, fc.infiniteStream(fc.boolean()), (sizes, cuts, chance) => {
-        const events = sizes.flatMap((size, i) =>
-          Array.from({ length: size }, (_, sub) => ({ revision: BigInt(i + 1) * 2n, sub })),
-        );
-        const position = new WatchPosition();
-        const seen: typeof events = [];
-        for (const cut of [...cuts, events.length]) {
-          const from = position.resume();
-          const served = events.filter(({ revision }) => revision >= from).slice(0, cut);
-          for (const [i, event] of served.entries()) {
-            if (position.take(event.revision)) seen.push(event);
-            const isLast = event.revision !== served[i + 1]?.revision && cut > served.length;
-            if (isLast && chance.next().value) position.settle();
+    await fc.assert(
+      fc.property(
+        history,
+        breaks,
+        fc.iterator(fc.boolean(), { minLength: Infinity }),
+        (sizes, cuts, chance) => {
+          const events = sizes.flatMap((size, i) =>
+            Array.from({ length: size }, (_, sub) => ({ revision: BigInt(i + 1) * 2n, sub })),
+          );
+          const position = new WatchPosition();
+          const seen: typeof events = [];
+          for (const cut of [...cuts, events.length]) {
+            const from = position.resume();
+            const served = events.filter(({ revision }) => revision >= from).slice(0, cut);
+            for (const [i, event] of served.entries()) {
+              if (position.take(event.revision)) seen.push(event);
+              const isLast = event.revision !== served[i + 1]?.revision && cut > served.length;
+              if (isLast && chance.next().value) position.settle();
+            }
           }
-        }
-        expect(seen).toEqual(events);
-      }),
+          expect(seen).toEqual(events);
+        },
+      ),
     );
   });
 });

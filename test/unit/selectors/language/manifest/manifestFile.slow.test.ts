@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as analyse from '#selectors/language/manifest/prefilter';
 import * as parse from '#selectors/language/yaml/parseYaml';
@@ -79,7 +79,7 @@ describe('ManifestFile', () => {
     expect(parsed()).toHaveLength(1);
   });
 
-  it('gives the same analysis after any edits as a new file', () => {
+  it('gives the same analysis after any edits as a new file', async () => {
     const line = fc.constantFrom(
       '---\n',
       '...\n',
@@ -95,7 +95,7 @@ describe('ManifestFile', () => {
       '*a',
     );
     const edit = fc.tuple(fc.nat(), fc.nat(), line);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(line, { maxLength: 8 }),
         fc.array(edit, { maxLength: 5 }),

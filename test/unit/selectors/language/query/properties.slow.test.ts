@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Span } from '#engine/kube/selectors/index';
 import type { Query } from '#selectors/language/query/model';
@@ -127,8 +127,8 @@ function meaning({ name, form, request }: Query) {
 }
 
 describe('any text', () => {
-  it('yields spans that are sorted and inside the text', () => {
-    fc.assert(
+  it('yields spans that are sorted and inside the text', async () => {
+    await fc.assert(
       fc.property(fc.oneof(file, fc.string({ unit: 'binary' })), (text) => {
         checkAll(text, false);
       }),
@@ -136,8 +136,8 @@ describe('any text', () => {
     );
   });
 
-  it('yields spans that are sorted and inside the text when read as YAML', () => {
-    fc.assert(
+  it('yields spans that are sorted and inside the text when read as YAML', async () => {
+    await fc.assert(
       fc.property(fc.oneof(yamlFile, fc.string({ unit: 'binary' })), (text) => {
         checkAll(text, true);
       }),
@@ -145,8 +145,8 @@ describe('any text', () => {
     );
   });
 
-  it('is formatted idempotently and keeps its queries', () => {
-    fc.assert(
+  it('is formatted idempotently and keeps its queries', async () => {
+    await fc.assert(
       fc.property(file, (text) => {
         const once = applyEdits(text, open(text).format());
         expect(applyEdits(once, open(once).format())).toBe(once);
@@ -156,9 +156,9 @@ describe('any text', () => {
     );
   });
 
-  it('loses only spaces, line breaks and backslashes when formatted', () => {
+  it('loses only spaces, line breaks and backslashes when formatted', async () => {
     const bare = (text: string): string => text.replace(/[ \t\r\n\\]/g, '');
-    fc.assert(
+    await fc.assert(
       fc.property(file, (text) => {
         expect(bare(applyEdits(text, open(text).format()))).toBe(bare(text));
       }),
@@ -166,10 +166,10 @@ describe('any text', () => {
     );
   });
 
-  it('that is valid gives the same request in every form', () => {
+  it('that is valid gives the same request in every form', async () => {
     const word = fc.stringMatching(/^[a-z]([-a-z0-9]{0,5}[a-z0-9])?$/);
     const parts = fc.record({ key: word, value: word, namespace: word, limit: fc.nat() });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, ({ key, value, namespace, limit }) => {
         const labels = `${key} in (${value}, b)`;
         const encoded = encodeURIComponent(labels);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '#test/testSize';
 import { faults, open, request } from './support';
@@ -34,7 +34,7 @@ const around = fc.constantFrom<[string, string]>(
 );
 
 describe('pipes, redirections and variables around a query', () => {
-  it('leave its request as it is, or refuse it with a message', () => {
+  it('leave its request as it is, or refuse it with a message', async () => {
     const inserted = fc.array(fc.tuple(fc.nat(), redirection), { maxLength: 3 });
     const outcomes = new Set<string>();
     const property = fc.property(command, inserted, pipe, around, (words, extras, end, outer) => {
@@ -46,7 +46,7 @@ describe('pipes, redirections and variables around a query', () => {
       if (query?.request) expect(query.request).toEqual(request(words.join(' ')));
       else expect(query?.problem).toMatch(/\w/);
     });
-    fc.assert(property, runs(400, 5000));
+    await fc.assert(property, runs(400, 5000));
     expect(outcomes.size).toBe(2);
   });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodePercent, parseQueryString, segmentsOf } from '#selectors/language/query/urlParts';
 import { parseUrlText } from '#selectors/language/query/getRequest';
@@ -38,8 +38,8 @@ describe('percent-encoding', () => {
     expect(decoded(text)).toEqual({ problem, span: { start, end } });
   });
 
-  it('keeps the position of each character', () => {
-    fc.assert(
+  it('keeps the position of each character', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (raw) => {
         const text = wellFormed(raw);
         const written = encodeURIComponent(text);
@@ -59,8 +59,8 @@ describe('percent-encoding', () => {
 });
 
 describe('text encoded for a URL', () => {
-  it('is safe in a shell and decodes to the original', () => {
-    fc.assert(
+  it('is safe in a shell and decodes to the original', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const put = encodeText(text, 'percent');
         if (/[\r\n]/.test(text)) expect(put).toBeUndefined();

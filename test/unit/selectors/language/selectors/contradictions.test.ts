@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseLabelSelectorDetailed } from '#engine/kube/selectors/index';
 import {
@@ -45,7 +45,7 @@ describe('a contradiction', () => {
     expect(found?.at.span).toEqual({ start: 6, end: 9 });
   });
 
-  it('is found exactly when no set of labels matches', () => {
+  it('is found exactly when no set of labels matches', async () => {
     const value = fc.constantFrom('', '1', '2', '3', 'x');
     const requirement = fc.oneof(
       fc.constantFrom('k', '!k'),
@@ -74,7 +74,7 @@ describe('a contradiction', () => {
       'x',
       'y',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(requirement, { minLength: 1, maxLength: 4 }), (texts) => {
         const text = texts.join(',');
         const { selector } = parseLabelSelectorDetailed(text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseLabelSelectorDetailed } from '#engine/kube/selectors/index';
 import { proposeRepairs } from '#selectors/language/selectors/labelSelectorFixes';
@@ -69,12 +69,12 @@ describe('repairs of common label selector mistakes', () => {
     expect(proposeRepairs(text)).toEqual([]);
   });
 
-  it('never throws, and returns sorted edits that give a valid selector', () => {
+  it('never throws, and returns sorted edits that give a valid selector', async () => {
     const piece = fc.constantFrom(
       ...['app', 'tier', ' ', ',', '=', '==', '!=', '!', 'in', 'IN', 'not', 'notin', '(', ')', '"'],
       ...['a', '>=5', '<', '&&', ';', ':', 'Ex.com/', '*', '[', ']', '\u00a0', '\0', '\ud800'],
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const text = pieces.join('');
         for (const { edits } of proposeRepairs(text)) {

@@ -1,6 +1,6 @@
 /** bash runs generated scripts with a fake kubectl. We must find the selectors that it gets. */
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandSelectors } from '#selectors/language/shell/kubectlSelectors';
 import { parseScript } from '#selectors/language/shell/script';
@@ -130,8 +130,8 @@ const statement = fc.oneof(
   ),
 );
 
-it('finds the selectors that bash passes to kubectl, also with CRLF', () => {
-  fc.assert(
+it('finds the selectors that bash passes to kubectl, also with CRLF', async () => {
+  await fc.assert(
     fc.property(fc.array(statement, { minLength: 1, maxLength: 5 }), (statements) => {
       const script = numbered(`${[...statements, CALL].join('\n')}\n`);
       const passed = runInBash(script);

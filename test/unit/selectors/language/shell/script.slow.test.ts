@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseScript } from '#selectors/language/shell/script';
 import type * as counted from '#selectors/language/shell/script';
@@ -95,7 +95,7 @@ describe('parseScript', () => {
     expect(cut(outer)).toEqual(['x', 'a', 'b"c $(d "e" f) `g`"h\'i\'', '$j', '"l']);
   });
 
-  it('terminates with valid spans on any input', () => {
+  it('terminates with valid spans on any input', async () => {
     const part = fc.constantFrom(
       '$(',
       ')',
@@ -115,7 +115,7 @@ describe('parseScript', () => {
       '((',
       '&',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 40 }), (parts) => {
         const text = parts.join('');
         for (const command of parseScript(text).commands) {

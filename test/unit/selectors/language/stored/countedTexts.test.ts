@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CountedTexts } from '#engine/labelIndex/countedTexts';
 
@@ -80,9 +80,9 @@ describe('CountedTexts', () => {
 
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'B', '/', '-', '\u{1f600}', '\uffff') });
 
-  it('finds the same texts as a full scan, ordered by count and name', () => {
+  it('finds the same texts as a full scan, ordered by count and name', async () => {
     const counts = fc.dictionary(text, fc.integer({ min: 1, max: 3 }), { noNullPrototype: true });
-    fc.assert(
+    await fc.assert(
       fc.property(counts, text, fc.integer({ min: 1, max: 6 }), (given, typed, most) => {
         const all = counted(given);
         const beginning = all.all

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isScalar, stringify } from 'yaml';
 import { describe, expect, it } from 'vitest';
 import { tryParseYaml } from '#selectors/language/yaml/parseYaml';
@@ -130,7 +130,7 @@ describe('the text of a scalar', () => {
     expect(new Set(pieces(document).map(([, from]) => from))).toEqual(new Set(['"a\\xZZb"']));
   });
 
-  it('maps characters in order for every scalar style and line ending', () => {
+  it('maps characters in order for every scalar style and line ending', async () => {
     const text = fc.string({
       unit: fc.constantFrom(
         'a',
@@ -157,7 +157,7 @@ describe('the text of a scalar', () => {
       'BLOCK_LITERAL',
       'BLOCK_FOLDED',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         text,
         style,

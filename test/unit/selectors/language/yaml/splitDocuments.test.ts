@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { yamlDocumentAt, splitYamlDocuments } from '#selectors/language/yaml/splitDocuments';
 
@@ -27,9 +27,9 @@ describe('a YAML stream', () => {
     },
   );
 
-  it('keeps every character at its offset', () => {
+  it('keeps every character at its offset', async () => {
     const part = fc.constantFrom('---', '...', '\n', '\r\n', 'a: 1', ' ', '|', '# x', '\u2028');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 20 }), (parts) => {
         const text = parts.join('');
         const chunks = [...splitYamlDocuments(text)];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasPlaceholder, maskTemplates, overlapsAny } from '#selectors/language/yaml/templates';
 import type * as counted from '#selectors/language/yaml/templates';
@@ -90,7 +90,7 @@ describe('a template', () => {
     expect(masked('a: 1\rb: 2')).toBe('a: 1\nb: 2');
   });
 
-  it('keeps every other character in place, even when unbalanced', () => {
+  it('keeps every other character in place, even when unbalanced', async () => {
     const part = fc.constantFrom(
       '{{',
       '}}',
@@ -111,7 +111,7 @@ describe('a template', () => {
       '%}',
       '\\',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 30 }), (parts) => {
         const text = parts.join('');
         const { text: after, templates } = maskTemplates(text);

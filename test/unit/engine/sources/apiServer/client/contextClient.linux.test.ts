@@ -1451,7 +1451,7 @@ describe('over TLS', () => {
     const proxy = createTcpServer((socket) => {
       socket.once('data', () => {
         socket.write(Uint8Array.of(5, 0));
-        socket.once('data', (request) => {
+        socket.once('data', (request: Buffer) => {
           tunnels++;
           socket.write(Uint8Array.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
           tunnel(socket, request.readUInt16BE(request.length - 2));

@@ -157,7 +157,7 @@ describe('without an authority', () => {
       },
       user: {
         'client-certificate': file(issueCertificate(maria, intermediate)),
-        'client-key': file(String(maria.privateKey.export({ format: 'pem', type: 'pkcs8' }))),
+        'client-key': file(maria.privateKey.export({ format: 'pem', type: 'pkcs8' })),
       },
       env: { SSL_CERT_FILE: file(issueCertificate(intermediate, root, { isCa: true })) },
     });
@@ -224,7 +224,7 @@ describe('through a proxy', () => {
     const proxy = createServer((socket) => {
       socket.once('data', () => {
         socket.write(Uint8Array.of(5, 0));
-        socket.once('data', (request) => {
+        socket.once('data', (request: Buffer) => {
           socket.write(Uint8Array.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
           tunnel(socket, request.readUInt16BE(request.length - 2));
         });
