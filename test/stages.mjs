@@ -46,7 +46,7 @@ const RUNTIME_TESTS = [
   'test/kubectl/',
   'test/smoke/',
   'test/lsp/tls.test.ts',
-  ...['cli', 'context', 'lint', 'lsp', 'mcp', 'offline'].map(
+  ...['audit', 'cli', 'context', 'lint', 'lsp', 'mcp', 'offline', 'recover', 'sources'].map(
     (name) => `test/compat/${name}.test.ts`,
   ),
 ];

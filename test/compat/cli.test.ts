@@ -20,6 +20,7 @@ import { makeCertificates, type Certificates } from '#test/network/certificates'
 import { deadEndpoint } from '#test/network/ports';
 import { encodeEnvelope } from '#test/objects/encode';
 import { cli, receiptOf, type CliResult } from '#test/processes/cli';
+import { node } from '#test/processes/programs';
 import * as contract from './contract';
 import { expectShape, words } from './shape';
 import {
@@ -42,7 +43,7 @@ let demo: ChildProcess;
 let endpoint: string;
 
 beforeAll(async () => {
-  demo = spawn(process.execPath, [cli.main, 'demo', '--pods=400'], {
+  demo = spawn(node, [cli.main, 'demo', '--pods=400'], {
     stdio: ['ignore', 'pipe', 2],
   });
   endpoint = await new Promise((resolve, reject) => {

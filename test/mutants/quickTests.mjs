@@ -23,8 +23,8 @@ function switchesPlugin(conditions) {
     enforce: 'pre',
     transform: (code, path) => (hasSwitches(path) ? addSwitches(fromRoot(path), code, ids) : null),
     // Shares the module cache with `npm test`, except for trials and the files that get switches.
-    api: { vitest: { experimental: { ignoreFsModuleCache: true } } },
-    configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
+    api: { vitest: { ignoreFsModuleCache: true } },
+    configureVitest({ defineCacheKeyGenerator: defineKey }) {
       defineKey(({ id }) => (hasSwitches(id) || trialNumberOf(id) ? false : undefined));
     },
   };
