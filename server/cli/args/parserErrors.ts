@@ -65,6 +65,9 @@ function describeParserError(command: Command, error: CommanderError, advise: Ad
         : `${longName(quoted)} needs a value`;
     case 'commander.missingArgument':
       return `${quoted.toUpperCase()} is missing`;
+    case 'commander.excessArguments':
+      // Leave out the arguments, since one may be a password.
+      return error.message.replace(/^error: (.*?but got \d+).*/s, '$1');
     case 'commander.help':
       return 'no command is given';
     default:

@@ -283,6 +283,13 @@ describe('connection', () => {
     },
   );
 
+  it.each(['probe --user root hunter2', 'doctor --user root hunter2'])(
+    'does not repeat the stray argument of %s',
+    (line) => {
+      expect(refusal(line)).toMatch(/^too many arguments .* but got 1; see /);
+    },
+  );
+
   it('refuses --password without a value for the same reason', () => {
     expect(refusal('get pods --password')).toContain('--password is refused: arguments show');
   });
