@@ -15,6 +15,8 @@ export async function compactAndSave(
       certChain: readFileSync(certificates.clientCert),
       privateKey: readFileSync(certificates.clientKey),
     },
+    // Node.js refuses an IP address as the server's name.
+    grpcOptions: { 'grpc.ssl_target_name_override': 'localhost' },
   });
   try {
     await client.kv.compact({ revision, physical: true }).catch((error: unknown) => {

@@ -62,7 +62,8 @@ export class EtcdWriter {
         ...(tls.key && { privateKey: tls.key }),
       };
       // grpc-js would send the IP address as the server's name, which Node.js 26 refuses.
-      options.grpcOptions = { 'grpc.ssl_target_name_override': 'localhost' };
+      // An override of that name would not reach the login.
+      options.hosts = endpoint.replace('127.0.0.1', 'localhost');
     }
     if (auth) options.auth = auth;
     this.options = options;
