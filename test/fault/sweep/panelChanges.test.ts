@@ -65,6 +65,7 @@ it('shows the rows of one revision, and reads little unasked', { timeout: 900_00
 const QUICK = [
   'run on jobs, fetch all, the jobs grow, run again?, repeat the last run?',
   'run, etcd is compacted, next page, continue at the latest revision, fetch all, watch, a Pod is added',
+  'run on jobs, the jobs grow, etcd is compacted, fetch all, continue at the latest revision?',
 ];
 const GROWN = 'run on jobs, fetch all, the jobs grow';
 const LONGER = [

@@ -134,7 +134,10 @@ export class ListRunner {
     if (!run || !this.requireConnection()) return;
 
     const counters = isServed(run.total) && run.total.counts && { serverCounters: true };
-    const read = { query: run.query, extent, isRest: true, rest: estimateRest(run) };
+
+    // The count of an expired revision says nothing of a later one.
+    const rest = cause === 'laterSnapshot' ? undefined : estimateRest(run);
+    const read = { query: run.query, extent, isRest: true, rest };
     await this.checkThenList({ ...read, cause, continueToken, ...counters });
   }
 
