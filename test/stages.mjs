@@ -41,15 +41,15 @@ function vitest(name, needs, args, options) {
 
 const projects = (...names) => ['--maxWorkers=1', ...names.map((name) => `--project=${name}`)];
 
-/** Tests of the built programs, which VS Code runs on its own Node.js: connections, TLS and each command. */
+/** Tests of the built programs, which VS Code runs on its own Node.js: connections, TLS and both servers. */
 const RUNTIME_TESTS = [
   'test/kubectl/',
   'test/smoke/',
   'test/lsp/tls.test.ts',
-  ...['audit', 'cli', 'context', 'lint', 'lsp', 'mcp', 'offline', 'recover', 'sources'].map(
-    (name) => `test/compat/${name}.test.ts`,
-  ),
+  'test/compat/lsp.test.ts',
+  'test/compat/mcp.test.ts',
 ];
+const onOldestNode = { env: { TEST_NODE: oldestNode } };
 
 const onKubernetes = ['package', 'get-etcd', 'get-kubernetes'];
 const onOtherKubernetes = [...onKubernetes, 'get-other-kubernetes'];
@@ -93,7 +93,7 @@ export const EACH_COMMIT = [
     'oldest-node',
     [...onKubernetes, 'get-nodes'],
     [...projects('kubectl', 'smoke', 'lsp', 'compat'), ...RUNTIME_TESTS],
-    { ...besideKubectl, env: { TEST_NODE: oldestNode } },
+    { ...besideKubectl, ...onOldestNode },
   ),
   vitest('compat', ['package'], projects('compat')),
   vitest('linux', ['package'], projects('linux')),
@@ -131,6 +131,7 @@ export const BREADTH = [
   }),
   vitest('windows', ['get-nodes'], projects('windows'), { after: ['install'] }),
   vitest('helm-older', ['package', 'get-older-helm'], projects('helm'), others),
+  vitest('compat-older', ['package', 'get-nodes'], projects('compat'), onOldestNode),
   vitest('duckdb', ['get-duckdb'], projects('duckdb')),
 ];
 
