@@ -15,8 +15,18 @@ const valueBytes = 40_000;
 const megabyte = 1024 ** 2;
 const prefix = '/data/';
 
-/** Prints the peak resident memory, in kilobytes, as the last line of stderr. */
-const hook = `process.on('exit', () => process.stderr.write(
+/**
+ * Prints the peak resident memory, in kilobytes, as the last line of stderr. Collects garbage after
+ * each 16 MiB of buffers: on a busy machine, V8 itself can wait for over 200 MiB.
+ */
+const hook = `const buffers = () => process.memoryUsage().arrayBuffers;
+let held = 0;
+setInterval(() => {
+  if (buffers() < held + ${16 * megabyte}) return;
+  gc();
+  held = buffers();
+}, 5).unref();
+process.on('exit', () => process.stderr.write(
   '\\npeak ' + process.resourceUsage().maxRSS + '\\n'));`;
 
 interface Measured {
@@ -26,7 +36,8 @@ interface Measured {
 }
 
 function measure(hookFile: string, args: readonly string[]): Promise<Measured> {
-  const child = spawn(process.execPath, ['--require', hookFile, programs.cli, ...args], {
+  const flags = ['--expose-gc', '--single-threaded-gc', '--require', hookFile];
+  const child = spawn(process.execPath, [...flags, programs.cli, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let rows = 0;
@@ -73,7 +84,6 @@ describe('peak memory of a list of 400 MB', () => {
     await demo.stop();
   });
 
-  /** V8 frees buffers late: usually after 50 to 100 MiB, and after 150 on a busy machine. */
   async function expectBounded(name: string, replyBytes: number, ...more: string[]) {
     const { peakBytes, rows } = await measure(hookFile, get(...more));
     const over = peakBytes - base;
@@ -83,7 +93,7 @@ describe('peak memory of a list of 400 MB', () => {
         `${((count * valueBytes) / megabyte).toFixed(0)} MiB`,
     );
     expect(rows).toBe(count);
-    expect(over).toBeLessThan(5 * replyBytes + 192 * megabyte);
+    expect(over).toBeLessThan(5 * replyBytes + 96 * megabyte);
     expect(over).toBeLessThan(0.75 * count * valueBytes);
   }
 
