@@ -1,6 +1,6 @@
 /** The panel's button for a snapshot whose file was replaced. */
 import { toChildArray, type ComponentChildren } from 'preact';
-import { expect, it, vi } from 'vitest';
+import { beforeAll, expect, it, vi } from 'vitest';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import type { Controller } from '../../../../webview/panel/controller';
@@ -11,9 +11,11 @@ import { Store } from '../../../../webview/panel/store';
 import { Banners } from '../../../../webview/panel/views/run/banner';
 import { FailureView, type Action } from '../../../../webview/panel/views/run/failure';
 import * as data from '../../support/data';
+import { stubFrames } from '../../support/frames';
 
 // The library needs a browser.
 vi.mock('@vscode/webview-ui-toolkit', () => ({}));
+beforeAll(stubFrames);
 
 const failure = { code: 'badRequest', sentence: 'Replaced.', replacedSnapshot: '/a.db' } as const;
 
