@@ -50,8 +50,10 @@ const slow = 'test/{unit,vectors}/**/*.slow.test.ts';
 const isQuick = process.env['TEST_SIZE'] === 'quick';
 const leftOut = isQuick ? [slow] : [];
 
-/** `npm test` draws a sample of these faults, in processes that have loaded the source already. */
 const sweeps = 'test/fault/sweep/*.test.ts';
+
+/** `npm test` draws a sample of these faults, in processes that have loaded the source already. */
+const sampledSweeps = 'test/fault/sweep/{context,etcd,sweep}.test.ts';
 
 /** These have a small input in `npm test`, and a large one in the `large` stage of `--all`. */
 const sized = [...unitTestsWith('#test/testSize'), 'test/vectors/embedded.test.ts'];
@@ -100,7 +102,7 @@ export default defineConfig({
     fsModuleCache: true,
     fsModuleCachePath: moduleCache,
     projects: [
-      project('unit', ['test/unit/**/*.test.ts', sweeps], 60, {
+      project('unit', ['test/unit/**/*.test.ts', sampledSweeps], 60, {
         exclude: [...mocking, linux, ...leftOut],
       }),
       project('mocked', mocking, 60, { ...isolated, exclude: leftOut }),

@@ -1,6 +1,7 @@
 /** Acts like a user of the panel, on four sources. See "Act like a user" in test/README.md. */
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { bySize } from '#test/testSize';
 import { onEtcd } from './etcdRun';
 import { ACTIONS, copyAll, LONG, sequences, step, type Step, type User } from './panel/actions';
 import {
@@ -13,7 +14,7 @@ import {
 } from './panel/checks';
 import { delayEtcd, NAMES, startClusters, type ClusterName, type Clusters } from './panel/clusters';
 import { Editor, nextTick, pause } from './panel/editor';
-import { isWhole, Requests, sequenceCount } from './sweep';
+import { Requests } from './sweep';
 
 const FRAME_MS = 16;
 /** Less than any timeout, so that none ends a forgotten request. */
@@ -80,11 +81,11 @@ it('keeps every action of the panel with its cluster', { timeout: 900_000 }, asy
     expect((await play(clusters, first, steps, taken)).faults).toEqual([]);
   });
   await fc.assert(property, {
-    numRuns: sequenceCount(7, 41, 101),
+    numRuns: bySize(41, 101),
     examples: [['etcd', stopMeasuring]],
     plugins: [fc.unbiased()],
   });
-  if (isWhole) expect(taken).toEqual(new Set(Object.keys(ACTIONS)));
+  expect(taken).toEqual(new Set(Object.keys(ACTIONS)));
 });
 
 const reload = step('reload the window', LONG);

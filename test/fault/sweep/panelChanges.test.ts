@@ -1,11 +1,12 @@
 /** The panel stays right while the data changes, and asks before each large read. See "Act like a user" in test/README.md. */
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { bySize } from '#test/testSize';
 import { onEtcd } from './etcdRun';
 import { CHANGING_MOVES, makeMove, Pods, settle } from './panel/changes';
 import { delayEtcd, startClusters, type Clusters } from './panel/clusters';
 import { Editor, nextTick } from './panel/editor';
-import { isWhole, Requests, sequenceCount } from './sweep';
+import { Requests } from './sweep';
 
 const FRAME_MS = 16;
 
@@ -59,16 +60,14 @@ it('shows the rows of one revision, and reads little unasked', { timeout: 900_00
   const property = fc.property(sequences, async (names) => {
     await play(clusters, names);
   });
-  await fc.assert(property, { numRuns: sequenceCount(1, 15, 30), plugins: [fc.unbiased()] });
+  await fc.assert(property, { numRuns: bySize(15, 30), plugins: [fc.unbiased()] });
 });
 
-const QUICK = [
+const GROWN = 'run on jobs, fetch all, the jobs grow';
+const SEQUENCES = [
   'run on jobs, fetch all, the jobs grow, run again?, repeat the last run?',
   'run, etcd is compacted, next page, continue at the latest revision, fetch all, watch, a Pod is added',
   'run on jobs, the jobs grow, etcd is compacted, fetch all, continue at the latest revision?',
-];
-const GROWN = 'run on jobs, fetch all, the jobs grow';
-const LONGER = [
   'run on jobs without a limit, the jobs grow, watch?',
   'run on jobs, fetch all, watch, watch, the jobs grow, etcd is compacted, watch?',
   ...['filter by a label', 'run in larger pages', 'reload'].map((name) => `${GROWN}, ${name}?`),
@@ -79,7 +78,7 @@ const LONGER = [
   'search, watch, a Pod is added, a Pod is added, watch, etcd is compacted, a Pod is deleted, watch',
 ];
 
-it.each(isWhole ? [...QUICK, ...LONGER] : QUICK)('asks at each "?" of: %s', async (sequence) => {
+it.each(SEQUENCES)('asks at each "?" of: %s', async (sequence) => {
   const expected = sequence.split(', ');
   const names = expected.map((name) => name.replace('?', ''));
   expect(await play(await startClusters(), names)).toEqual(expected);

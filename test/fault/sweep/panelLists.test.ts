@@ -1,13 +1,14 @@
 /** However a user gets to a list, it is the one that the panel promises. See "Act like a user" in test/README.md. */
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { bySize } from '#test/testSize';
 import { pod } from '#test/objects/kubeObjects';
 import { put, remove } from './etcdCluster';
 import { onEtcd } from './etcdRun';
 import { delayEtcd, startClusters, type Clusters } from './panel/clusters';
 import { Editor, nextTick } from './panel/editor';
 import { checkScreen, MOVES, settle, type Visit } from './panel/promises';
-import { isWhole, Requests, sequenceCount } from './sweep';
+import { Requests } from './sweep';
 
 const FRAME_MS = 16;
 
@@ -67,8 +68,8 @@ it('shows the list that each action promises', { timeout: 900_000 }, async () =>
   const property = fc.property(fc.constantFrom(...SOURCES), sequences, async (open, names) => {
     for (const name of await play(clusters, [open, ...names])) made.add(name);
   });
-  await fc.assert(property, { numRuns: sequenceCount(2, 30, 100), plugins: [fc.unbiased()] });
-  if (isWhole) expect(made).toEqual(new Set(Object.keys(MOVES)));
+  await fc.assert(property, { numRuns: bySize(30, 100), plugins: [fc.unbiased()] });
+  expect(made).toEqual(new Set(Object.keys(MOVES)));
 });
 
 it.each([

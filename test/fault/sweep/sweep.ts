@@ -7,14 +7,10 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { buildProgram } from '#cli/args/parse';
 import { seeded } from '#test/seeded';
-import { bySize, isFull } from '#test/testSize';
+import { isFull } from '#test/testSize';
 
 /** True in the project `sweep`. `npm test` draws a sample. */
-export const isWhole = process.env['SWEEP'] === 'all';
-
-/** How many random sequences to draw: in `npm test`, in the stage `sweep`, and at its full size. */
-export const sequenceCount = (sample: number, quick: number, full: number): number =>
-  isWhole ? bySize(quick, full) : sample;
+const isWhole = process.env['SWEEP'] === 'all';
 
 export interface Fault {
   readonly name: string;
