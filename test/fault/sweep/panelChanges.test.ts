@@ -68,6 +68,7 @@ const SEQUENCES = [
   'run on jobs, fetch all, the jobs grow, run again?, repeat the last run?',
   'run, etcd is compacted, next page, continue at the latest revision, fetch all, watch, a Pod is added',
   'run on jobs, the jobs grow, etcd is compacted, fetch all, continue at the latest revision?',
+  'run on jobs, the jobs grow, etcd is compacted, next page, stop continuing, fetch all?',
   'run on jobs without a limit, the jobs grow, watch?',
   'run on jobs, fetch all, watch, watch, the jobs grow, etcd is compacted, watch?',
   ...['filter by a label', 'run in larger pages', 'reload'].map((name) => `${GROWN}, ${name}?`),

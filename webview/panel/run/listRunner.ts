@@ -135,8 +135,8 @@ export class ListRunner {
 
     const counters = isServed(run.total) && run.total.counts && { serverCounters: true };
 
-    // The count of an expired revision says nothing of a later one.
-    const rest = cause === 'laterSnapshot' ? undefined : estimateRest(run);
+    // The last page counted only what follows its own token. That of a 410 reads a later revision.
+    const rest = continueToken === run.complete?.continue ? estimateRest(run) : undefined;
     const read = { query: run.query, extent, isRest: true, rest };
     await this.checkThenList({ ...read, cause, continueToken, ...counters });
   }

@@ -11,7 +11,7 @@ import { WatchSwitch } from '../../../../webview/panel/views/watch/watch';
 import { isOn } from '../../../../webview/panel/watch/watchState';
 import { compact, put, remove } from '../etcdCluster';
 import { pause, type Editor } from './editor';
-import { labelFilter } from './promises';
+import { labelFilter, stopped } from './promises';
 
 /** Longer than a watch waits before it lists again. */
 const SETTLE_MS = 5000;
@@ -96,6 +96,8 @@ const hasRun = ({ state: { run } }: Editor): boolean => run !== null && !run.pas
 const hasRow = (editor: Editor): boolean => hasRun(editor) && editor.state.run!.rowCount > 0;
 const hasMore = ({ state: { run, status, watch } }: Editor): boolean =>
   run !== null && hasNextPage(run, status, watch);
+const hasExpired = ({ state: { run } }: Editor): boolean => Boolean(run?.failure?.continueToken);
+const continueAtLatest = ({ controller }: Editor): void => controller.lists.continueAtLatest();
 
 /** Makes a move, and checks the questions and the screen. */
 export async function makeMove(move: Move, editor: Editor, pods: Pods): Promise<void> {
@@ -193,11 +195,8 @@ export const CHANGING_MOVES: Readonly<Record<string, Move>> = {
     act: ({ controller }) => void controller.lists.fetchAllPages(),
   },
   'run again': { weight: 2, isOffered: hasRun, act: (it) => it.controller.lists.startAgain() },
-  'continue at the latest revision': {
-    weight: 8,
-    isOffered: ({ state: { run } }) => Boolean(run?.failure?.continueToken),
-    act: ({ controller }) => controller.lists.continueAtLatest(),
-  },
+  'continue at the latest revision': { weight: 8, isOffered: hasExpired, act: continueAtLatest },
+  'stop continuing': stopped(hasExpired, continueAtLatest, 0),
   'filter by a label': {
     weight: 2,
     isOffered: (editor) => hasRow(editor) && labelFilter(editor) !== undefined,
