@@ -130,7 +130,11 @@ const list = (query: Partial<ListQuery>, isOld = false): Move => ({
 });
 
 /** Presses Stop this many ticks after the list has begun. */
-export const stopped = (isOffered: Move['isOffered'], start: (editor: Editor) => void, ticks: number) => ({
+export const stopped = (
+  isOffered: Move['isOffered'],
+  start: (editor: Editor) => void,
+  ticks: number,
+) => ({
   ...(isOffered && { isOffered }),
   act: async (editor: Editor) => {
     const before = editor.state.run?.listId;
