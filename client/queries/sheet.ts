@@ -312,7 +312,8 @@ export class Sheet {
     show(this.rest === '' ? text : `${text}\n${this.rest}\n`, links);
 
     const running = this.results.find(({ isRunning }) => isRunning);
-    if (running) report(running.progress);
+    const whose = this.parts.isWholeFile ? `query ${this.results.length} · ` : '';
+    if (running) report(`${whose}${running.progress}`);
 
     // Waiting nine times as long as this write took keeps writing to a tenth of the time.
     this.nextWrite = begun + Math.max(PAUSE_MS, 9 * (now() - begun));

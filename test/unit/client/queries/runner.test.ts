@@ -317,7 +317,7 @@ it.each([1, 2, 3])(
 
 describe('a query with results beside', () => {
   it('writes its rows and its receipt, and keeps it for the lens', async () => {
-    const { runner, server, runs, pages, marks, progress } = setup();
+    const { runner, server, runs, pages, marks, progress, report } = setup();
     const file = fileOf(request({ follow: true }));
     await runner.beside({ file, index: 0 });
     expect(server.lists).toMatchObject([{ query, follow: true }]);
@@ -335,6 +335,7 @@ describe('a query with results beside', () => {
       total,
     });
     expect(progress.mock.calls[0]?.[0]).toBe('pods -l app=nginx limit 100');
+    expect(report).toHaveBeenCalledWith('2 rows · 0 requests');
     expect([marks.clear.mock.calls.length, marks.mark.mock.calls.length]).toEqual([1, 0]);
   });
 
@@ -656,7 +657,7 @@ describe('all queries of a file', () => {
 
     const run = runner.all(fileOf(request(), request()));
     await vi.advanceTimersByTimeAsync(100);
-    expect(report).toHaveBeenLastCalledWith('2 rows · 0 requests');
+    expect(report).toHaveBeenLastCalledWith('query 1 · 2 rows · 0 requests');
 
     bar.cancel();
     await run;
