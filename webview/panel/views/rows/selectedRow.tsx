@@ -105,7 +105,9 @@ export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode |
           </p>
         ))}
         {shown.isCompacted && (
-          <p class="quiet">The list's revision is compacted: this is the latest state.</p>
+          <p class="quiet">
+            The row's revision is compacted: its links and problems are of the latest state.
+          </p>
         )}
       </div>
     </div>
