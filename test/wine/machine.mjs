@@ -134,11 +134,12 @@ export function startMachine() {
 
   /**
    * npm's `.cmd` files jump to a missing label to avoid a question after Ctrl+C. Windows then runs the rest
-   * of the line, but Wine 8 does not, so this removes the jump.
+   * of the line, but Wine 8 does not, so this removes the jump. The `title` after it must stay: Node.js 22
+   * aborts in a hidden console without one.
    */
   function repairShim(name) {
     const file = join(driveC, ...GLOBAL_PACKAGES, `${name}.cmd`);
-    const jump = 'endLocal & goto #_undefined_# 2>NUL || title %COMSPEC% & ';
+    const jump = 'endLocal & goto #_undefined_# 2>NUL || ';
     writeFileSync(file, readFileSync(file, 'utf8').replace(jump, ''));
   }
   return { driveC, run, repairShim };
