@@ -48,7 +48,8 @@ function delayLine(): (at: number, action: () => void) => void {
   let last = Promise.resolve();
   return (at, action) => {
     last = last.then(async () => {
-      if (at > performance.now()) await sleep(at - performance.now());
+      const waitMs = at - performance.now();
+      if (waitMs > 0) await sleep(waitMs);
       action();
     });
   };
