@@ -131,7 +131,7 @@ const list = (query: Partial<ListQuery>, isOld = false): Move => ({
 
 /** Presses Stop this many ticks after the list has begun. */
 export const stopped = (
-  isOffered: Move['isOffered'],
+  isOffered: ((editor: Editor) => boolean) | undefined,
   start: (editor: Editor) => void,
   ticks: number,
 ) => ({
