@@ -1,4 +1,4 @@
-export type VSCodeVersion = '1.139' | '1.93';
+export type VSCodeVersion = '1.151' | '1.105';
 export const vscodeVersions: readonly VSCodeVersion[];
 export const newestVSCode: VSCodeVersion;
 /** The exact releases used for a VS Code version. */

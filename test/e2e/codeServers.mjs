@@ -11,13 +11,13 @@ import { chosenReleases } from '../support/runner/releases.mjs';
  * version for a release that would download its own from outside the package registry.
  */
 const releases = {
-  1.139: { codeServer: '4.139.1', node: '24.21.0' },
+  1.151: { codeServer: '4.151.0', node: '24.24.1' },
   // The oldest that package.json supports.
-  1.93: { codeServer: '4.93.1', node: '20.20.2', ripgrep: '1.18.0' },
+  1.105: { codeServer: '4.105.1', node: '22.19.0', ripgrep: '1.18.0' },
 };
 
-export const newestVSCode = '1.139';
-export const oldestVSCode = '1.93';
+export const newestVSCode = '1.151';
+export const oldestVSCode = '1.105';
 /** The versions of this run. */
 export const vscodeVersions = chosenReleases([newestVSCode, oldestVSCode], newestVSCode);
 

@@ -5,7 +5,7 @@ import { cacheDir } from '../programs/etcd/binaries.mjs';
 import { condaInstall } from '../support/runner/condaInstall.mjs';
 import { makeFolder } from '../support/runner/makeFolder.mjs';
 
-export const nodeReleases = ['20.19', '22', '24'];
+export const nodeReleases = ['22.19', '24'];
 
 const folderOf = (release) => join(cacheDir(), 'node', release);
 const programOf = (release) => join(folderOf(release), 'env', 'bin', 'node');

@@ -18,7 +18,7 @@ export async function packNeighbour(): Promise<string> {
       outfile: join(dir, 'extension.js'),
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node22',
       format: 'cjs',
       external: ['vscode'],
       logLevel: 'warning',

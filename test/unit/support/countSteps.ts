@@ -88,7 +88,7 @@ function load(path: string, counter: Counter): unknown {
     write: false,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node22',
   });
   const realm = createContext({ Buffer, TextDecoder, TextEncoder, URL, URLSearchParams, process });
   const globals = runInContext('Object.getOwnPropertyNames(globalThis)', realm) as string[];
