@@ -23,8 +23,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -46,19 +46,19 @@ jobs:
       ETCD_LIST_CACHE: /cache/programs
       npm_config_cache: /cache/npm
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       # The tests run Git with a home of their own, in a clone that another user owns.
       - run: git config --system --add safe.directory '*'
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.27'
           cache: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # Each program's folder is named after its version or sources, so an older cache is safe.
       - id: cache
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: /cache
           key: part${{ matrix.part }}${{ env.TIER }}-${{ hashFiles('package-lock.json', 'test/stages.mjs', 'test/programs/**', 'test/*/*.mjs') }}
@@ -67,12 +67,12 @@ jobs:
         timeout-minutes: 90
       # A failed run keeps what it has built, too.
       - if: always() && steps.cache.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v6
         with:
           path: /cache
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.part }}
           path: |
@@ -86,8 +86,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
@@ -105,8 +105,8 @@ jobs:
     # Nobody has run the tests on macOS or Windows yet, so these jobs may fail.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -124,8 +124,8 @@ jobs:
     # The launcher is untried. Remove this line once the job has passed.
     continue-on-error: true
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -136,7 +136,7 @@ jobs:
         run: npm run test:desktop
         timeout-minutes: 30
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: desktop-${{ matrix.os }}
           path: build/desktop
