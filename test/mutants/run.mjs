@@ -1,5 +1,5 @@
-// `npm run test:mutants`: makes conditions false, one at a time, and names those that `npm test`
-// does not notice. test/README.md describes the options.
+// `npm run test:mutants`: makes conditions false, one at a time, and names those that no unit
+// test notices. test/README.md describes the options.
 import { basename, dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ensureBuilt, root } from '../../scripts/setup.mjs';
@@ -7,7 +7,7 @@ import { FLOORS } from '../coverage/floors.mjs';
 import { startStopwatch, totalLine } from '../support/runner/stopwatch.mjs';
 import { draw } from './conditions.mjs';
 import { openProgress } from './progress.mjs';
-import { openQuickTests } from './quickTests.mjs';
+import { openUnitTests } from './unitTests.mjs';
 import { allConditions, isInside, newConditions } from './sources.mjs';
 
 /** So many trials share one process, and are lost by an interruption. */
@@ -41,14 +41,14 @@ function* batches(items) {
   for (let at = 0; at < items.length; at += BATCH_SIZE) yield items.slice(at, at + BATCH_SIZE);
 }
 
-/** Runs each test file with nothing switched off, and notes in which tests each condition is true. */
-async function survey(conditions) {
+/** Runs test files with nothing switched off, and notes in which tests each condition is true. */
+async function survey(conditions, testFiles) {
   const ids = conditions.map(({ id }) => id);
   const lacksSurvey = (file) => {
     const seen = new Set(progress.get('survey', [file])?.ids);
     return ids.some((id) => !seen.has(id));
   };
-  const unknown = tests.files.filter(lacksSurvey);
+  const unknown = testFiles.filter(lacksSurvey);
   console.log(`Running ${unknown.length} test files, to see which conditions each reaches`);
   for (const files of batches(unknown)) {
     const results = await tests.run(files.map((file) => ({ file, testTimeout: AMPLE_TIMEOUT_MS })));
@@ -130,12 +130,18 @@ const stopwatch = startStopwatch();
 await ensureBuilt();
 const progress = openProgress();
 const conditions = chooseConditions();
-const tests = await openQuickTests(conditions, filters);
-await survey(conditions.filter((condition) => killerOf(condition) === undefined));
-await tryConditions(conditions);
+const tests = await openUnitTests(conditions, filters);
+const unnoticed = () => conditions.filter((condition) => killerOf(condition) === undefined);
+
+// Only the survivors of the quick files are worth the time of the slow ones.
+const isSlow = (file) => file.endsWith('.slow.test.ts');
+for (const files of [tests.files.filter((file) => !isSlow(file)), tests.files.filter(isSlow)]) {
+  await survey(unnoticed(), files);
+  await tryConditions(conditions);
+}
 await tests.close();
 
-const survivors = conditions.filter((condition) => killerOf(condition) === undefined);
+const survivors = unnoticed();
 for (const condition of survivors) {
   const { file, line, text } = condition;
   console.log(`SURVIVED ${file}:${line}  ${text}`);

@@ -1,4 +1,4 @@
-// Runs files of `npm test` on source that has switches. The working tree stays as it is.
+// Runs files of `npm test` and of the stage `large` on source that has switches. The working tree stays as it is.
 // A trial is one run of one file: `{ file, off, tests, testTimeout }`. `off` is a condition's ID, and
 // `tests` limits it to some of the file's tests.
 import { join, relative, sep } from 'node:path';
@@ -42,7 +42,7 @@ async function startVitest(conditions, reporter) {
   const configFile = join(root, 'vitest.config.mts');
   const { config } = await loadConfigFromFile({ command: 'serve', mode: 'test' }, configFile);
   const projects = config.test.projects
-    .filter(({ test }) => [...PROJECTS, 'page'].includes(test.name))
+    .filter(({ test }) => [...PROJECTS, 'page', 'large', 'large-mocked'].includes(test.name))
     .map(({ test }) => ({
       plugins: [switchesPlugin(conditions)],
       test: {
@@ -68,7 +68,7 @@ function resultOf(module) {
 }
 
 /** With filters, only the files that have one of them in their path. */
-export async function openQuickTests(conditions, filters) {
+export async function openUnitTests(conditions, filters) {
   let listener;
   const vitest = await startVitest(conditions, {
     onTestModuleQueued: (module) => listener.onStart(trialNumberOf(module.moduleId)),

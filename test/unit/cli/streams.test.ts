@@ -23,6 +23,9 @@ class FakeStream extends EventEmitter implements Writable {
 
 const nothing = (): void => undefined;
 
+/** On a busy machine, the output first lets other work run, and only then writes. */
+const untilWritten = (stream: FakeStream) => expect.poll(() => stream.waiting).toHaveLength(1);
+
 describe('a terminal that reports 0 columns', () => {
   it('has an unknown width', () => {
     const stream = new FakeStream(true, 0);
@@ -45,7 +48,7 @@ describe('standard output', () => {
     const writing = out.write('row').then(() => {
       taken = true;
     });
-    await Promise.resolve();
+    await untilWritten(stream);
     expect(taken).toBe(false);
     stream.waiting[0]?.();
     await writing;
@@ -65,6 +68,7 @@ describe('standard output', () => {
     const stop = new AbortController();
     const out = rowOutput(stream, stop, nothing);
     const writing = out.write('row');
+    await untilWritten(stream);
     stream.waiting[0]?.(Object.assign(new Error(code), { code }));
     await expect(writing).rejects.toBeInstanceOf(StoppedError);
     await expect(out.write('more')).rejects.toBeInstanceOf(StoppedError);
@@ -74,8 +78,10 @@ describe('standard output', () => {
 
   it('abandons a pending write when interrupted', async () => {
     const stop = new AbortController();
-    const out = rowOutput(new FakeStream(false), stop, nothing);
+    const stream = new FakeStream(false);
+    const out = rowOutput(stream, stop, nothing);
     const writing = out.write('row');
+    await untilWritten(stream);
     stop.abort(new StoppedError('interrupt'));
     await expect(writing).rejects.toMatchObject({ by: 'interrupt' });
   });
@@ -85,6 +91,7 @@ describe('standard output', () => {
     const out = rowOutput(stream, new AbortController(), nothing);
     const full = Object.assign(new Error('full'), { code: 'ENOSPC' });
     const writing = out.write('row');
+    await untilWritten(stream);
     stream.emit('error', full);
     await expect(writing).rejects.toBe(full);
     await expect(out.write('more')).rejects.toBe(full);
