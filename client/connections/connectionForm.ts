@@ -179,9 +179,7 @@ export class ConnectionForm {
       return this.askFolder(changed, found.field);
     }
 
-    // A certificate for another name also shows that the server speaks TLS.
-    const isTrusted = found?.checks.some((each) => each.name === 'TLS' && each.outcome === 'ok');
-    return isTrusted || found?.field === 'serverName' ? changed : connection;
+    return found?.speaksTls ? changed : connection;
   }
 
   private async askFolder(

@@ -34,6 +34,7 @@ export type EtcdErrorCode =
 export type TlsFault =
   | 'untrustedServer'
   | 'wrongServerName'
+  | 'weakServerKey'
   | 'clientCertificate'
   /** The two sides share no algorithm or, with TLS 1.2, the client certificate is missing. */
   | 'handshakeRefused'

@@ -73,10 +73,13 @@ export function commonName(tls: TlsConfig | undefined): string | undefined {
 }
 
 function unusable(error: unknown): ConnectionConfigError {
-  return new ConnectionConfigError(
-    `The certificates cannot be used: ${tlsReason(error) ?? errorText(error)}. Check that the key belongs to the certificate.`,
-    error,
-  );
+  const reason = tlsReason(error) ?? errorText(error);
+  if (reason === 'ee key too small') {
+    const message = 'The client key is too weak: an RSA key needs 2,048 bits.';
+    return new ConnectionConfigError(message, error, 'key');
+  }
+
+  return new ConnectionConfigError(`The certificates cannot be used: ${reason}.`, error);
 }
 
 const certificates = { ca: 'root certificate', cert: 'client certificate' } as const;

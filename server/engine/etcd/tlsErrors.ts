@@ -13,6 +13,7 @@ const TLS_FAULTS: readonly (readonly [RegExp, TlsFault])[] = [
   [/self[- ]signed|unable to (?:get|verify)|issuer certificate/i, 'untrustedServer'],
   // OpenSSL takes any CA with the issuer's name if the certificate has no key identifier.
   [/certificate signature failure/i, 'untrustedServer'],
+  [/certificate key too weak/i, 'weakServerKey'],
   [/certificate required|alert .*(?:certificate|unknown ca|access denied)/i, 'clientCertificate'],
   [/handshake failure/i, 'handshakeRefused'],
   // BoringSSL refuses a P-521 key with TLS 1.2, and a key usage without `digitalSignature`.
@@ -31,3 +32,6 @@ export const tlsFaultOf = (error: unknown): TlsFault | undefined =>
 
 export const CHECK_SERVER_KEY =
   "check the server's ciphers, and that its certificate has an RSA, P-256 or P-384 key with the usage digitalSignature";
+
+export const REPLACE_WEAK_KEY =
+  'a key of the server or its CA is too weak. Replace it: an RSA key needs 2,048 bits';

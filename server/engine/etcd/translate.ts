@@ -125,7 +125,7 @@ function unimplemented({ details }: EtcdCallFailure): EtcdErrorCode {
 }
 
 const tlsTrouble =
-  /certificate|altnames|name constraint|self[- ]signed|SSL routines|wrong version number|\bEPROTO\b|tlsv1|ERR_TLS|ERR_SSL|TLS (connection|handshake)|secure TLS/i;
+  /certificate|altnames|name constraint|signature digest|critical extension|self[- ]signed|SSL routines|wrong version number|\bEPROTO\b|tlsv1|ERR_TLS|ERR_SSL|TLS (connection|handshake)|secure TLS/i;
 const protocolTrouble = /Protocol error|ERR_HTTP2|Parse Error|frame size/i;
 
 function unavailable({ details }: EtcdCallFailure): EtcdErrorCode {

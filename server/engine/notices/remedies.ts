@@ -35,7 +35,7 @@ export interface Remedies {
   readonly setKubeconfig: string;
   readonly connectAgain: string;
   readonly tls: Readonly<
-    Record<Exclude<TlsFault, 'closedInHandshake' | 'unsupportedServer'>, string>
+    Record<Exclude<TlsFault, 'closedInHandshake' | 'unsupportedServer' | 'weakServerKey'>, string>
   >;
   /** For an endpoint where nothing listens. */
   readonly checkEndpoint?: (endpoint: string) => string;

@@ -22,7 +22,7 @@ import {
   type EtcdErrorCode,
   type ReplySize,
 } from '#engine/etcd/errors';
-import { CHECK_SERVER_KEY } from '#engine/etcd/tlsErrors';
+import { CHECK_SERVER_KEY, REPLACE_WEAK_KEY } from '#engine/etcd/tlsErrors';
 import type { FailureCode } from '#protocol/messages/failure';
 import { BoltError, UnusableSnapshotError } from '#engine/sources/snapshot/errors';
 import { plainMessage, type FailureText } from './failureText';
@@ -83,6 +83,8 @@ function etcdRemedy(error: EtcdError, remedies: Remedies): string | undefined {
       return remedies.checkEndpoint?.(endpoint);
     case 'unsupportedServer':
       return CHECK_SERVER_KEY;
+    case 'weakServerKey':
+      return REPLACE_WEAK_KEY;
     case 'closedInHandshake':
     case 'closedOnPlainText':
     case 'closedAtOnce':

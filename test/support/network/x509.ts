@@ -23,6 +23,7 @@ export interface CertificateOptions {
   /** A CA may sign only for names in this domain. */
   readonly permittedDomain?: string;
   readonly isExpired?: boolean;
+  readonly startsTomorrow?: boolean;
   readonly isOnlyForClients?: boolean;
   readonly hasKeyIds?: boolean;
   readonly hash?: keyof typeof ECDSA_WITH;
@@ -123,7 +124,9 @@ export function issueCertificate(
   options: CertificateOptions = {},
 ): string {
   const { hash = 'sha256' } = options;
-  const start = options.isExpired ? Date.now() - 3 * DAY_MS : Date.now();
+  let start = Date.now();
+  if (options.isExpired) start -= 3 * DAY_MS;
+  if (options.startsTomorrow) start += DAY_MS;
   const signed = sequence(
     VERSION_3,
     // The first byte keeps the serial number positive.

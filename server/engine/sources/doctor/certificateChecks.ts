@@ -2,6 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { cellText } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
+import { errorText } from '#engine/etcd/errors';
+import { REPLACE_WEAK_KEY, tlsFault } from '#engine/etcd/tlsErrors';
 import type { DiagnosedConnection, DoctorFinding } from './model';
 
 type Subject = Pick<DiagnosedConnection, 'tls' | 'words' | 'certificateFile'>;
@@ -21,35 +24,77 @@ export function serverCertificate(
   if (subject.tls?.skipVerify === true) return { text: `${about}; not verified`, skipped: true };
 
   // Node.js has the code here, though the type says an error.
-  const problem = String(socket.authorizationError);
+  const code = String(socket.authorizationError);
   const { tls, words } = subject;
-  switch (problem) {
-    case 'ERR_TLS_CERT_ALTNAME_INVALID':
+  if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
+    return outOfDate(certificate, code, about, now);
+  }
+
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    return {
+      text: `not for ${host}: ${about}`,
+      field: 'serverName',
+      fix: `Connect with a name or address that is in the certificate, or set one in ${words.serverName}.`,
+    };
+  }
+
+  const message = verificationReason(socket);
+  switch (tlsFault(message)) {
+    case 'untrustedServer':
       return {
-        text: `not for ${host}: ${about}`,
-        field: 'serverName',
-        fix: `Connect with a name or address that is in the certificate, or set one in ${words.serverName}.`,
-      };
-    case 'CERT_HAS_EXPIRED':
-      return {
-        text: `expired: ${about}`,
-        fix: 'Renew the certificate of the server. With kubeadm: kubeadm certs renew etcd-server, then restart etcd.',
-      };
-    case 'CERT_NOT_YET_VALID':
-      return {
-        text: `not valid before ${dayOf(new Date(certificate.validFrom))}: ${about}`,
-        fix: `Check the clocks: here it is ${dayOf(new Date(now))}.`,
-      };
-    default:
-      return {
-        text: `not trusted (${problem}): ${about}`,
+        text: `not trusted (${code}): ${about}`,
         field: 'ca',
         fix:
           tls?.rootCertificate === undefined
             ? `Set ${words.ca} to the certificate of the CA ${signerOf(certificate)}.`
             : `This CA did not sign it. Set ${words.ca} to the certificate of ${signerOf(certificate)}.`,
       };
+    case 'weakServerKey':
+      return { text: `refused (${message}): ${about}`, fix: asSentence(REPLACE_WEAK_KEY) };
+    default:
+      return {
+        text: `refused (${message}): ${about}`,
+        fix:
+          code === 'INVALID_PURPOSE'
+            ? "Check that the server's certificate has the usage serverAuth, and that its CA may sign certificates."
+            : 'Check the certificates of the server and its CA.',
+      };
   }
+}
+
+/** Why the chain of certificates is refused. The socket has only a code, and many reasons share `UNSPECIFIED`. */
+function verificationReason(socket: TLSSocket): string {
+  const { ssl } = socket as unknown as { ssl: { verifyError(): unknown } };
+  return cellText(errorText(ssl.verifyError()));
+}
+
+/** Explains an error about dates, which may be those of the server's certificate or of a CA's. */
+function outOfDate(
+  { validFromDate, validToDate }: X509Certificate,
+  code: 'CERT_HAS_EXPIRED' | 'CERT_NOT_YET_VALID',
+  about: string,
+  now: number,
+): DoctorFinding {
+  if (code === 'CERT_NOT_YET_VALID') {
+    const isOwn = validFromDate.getTime() > now;
+    const problem = isOwn ? `not valid before ${dayOf(validFromDate)}` : 'its CA is not valid yet';
+    return {
+      text: `${problem}: ${about}`,
+      fix: `Check the clocks: here it is ${dayOf(new Date(now))}.`,
+    };
+  }
+
+  if (validToDate.getTime() > now) {
+    return {
+      text: `its CA has expired: ${about}`,
+      fix: "Check the dates of the CA's certificate, and of any intermediate that the server sends.",
+    };
+  }
+
+  return {
+    text: `expired: ${about}`,
+    fix: 'Renew the certificate of the server. With kubeadm: kubeadm certs renew etcd-server, then restart etcd.',
+  };
 }
 
 /** Explains the server's TLS alert about a missing or refused client certificate, and suggests a fix. */
@@ -123,7 +168,7 @@ function commonName(attributes: string | undefined): string {
 }
 
 /** The day on which the certificate expires, in UTC. */
-const lastDay = ({ validTo }: X509Certificate): string => dayOf(new Date(validTo));
+const lastDay = ({ validToDate }: X509Certificate): string => dayOf(validToDate);
 
 const dayOf = (date: Date): string => date.toISOString().slice(0, 10);
 

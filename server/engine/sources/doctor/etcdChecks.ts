@@ -67,7 +67,7 @@ export async function checkEtcd(
     const reader = open(false);
     const status = await statusOf(reader);
     if (status instanceof Error && !isForUsers(status)) {
-      const fix = 'Check that the address is that of an etcd member.';
+      const fix = "Check that the address is that of an etcd member, and that member's log.";
       return { findings: findings.set('gRPC', { text: sentence(status), fix }), members: [] };
     }
 

@@ -2,7 +2,11 @@
 import type { AuthConfig } from '#engine/etcd/authenticator';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { TlsConfig } from '#engine/etcd/secureContext';
-import type { ConnectionField, DiagnosisCheck } from '#protocol/connections/connections';
+import type {
+  ConnectionField,
+  DiagnosedEndpoint,
+  DiagnosisCheck,
+} from '#protocol/connections/connections';
 
 export const CHECK_NAMES = [
   'Name',
@@ -72,7 +76,9 @@ export interface ConnectionWords {
 }
 
 /** What one check found. Only a failure has a fix. */
-export type DoctorFinding =
+export type DoctorFinding = Pick<DiagnosedEndpoint, 'speaksTls'> & Outcome;
+
+type Outcome =
   | { readonly text: string; readonly skipped?: true; readonly fix?: never; readonly field?: never }
   | {
       readonly text: string;

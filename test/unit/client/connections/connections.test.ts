@@ -560,7 +560,13 @@ describe('Connections', () => {
 
   const untrusted: Failure = { code: 'etcd', sentence: 'The TLS connection failed.' };
   const diagnosed = (field: string, text: string): unknown => [
-    { endpoint: 'x:1', checks: [{ name: 'TLS', outcome: 'failed', text }], fix: 'Do it.', field },
+    {
+      endpoint: 'x:1',
+      checks: [{ name: 'TLS', outcome: 'failed', text }],
+      fix: 'Do it.',
+      field,
+      speaksTls: field !== 'user',
+    },
   ];
 
   it('detects TLS, and asks for one certificate folder before it connects', async () => {
@@ -585,16 +591,20 @@ describe('Connections', () => {
   });
 
   it.each([
-    ['x:1', 'ok', 'https://x:1'],
-    ['x:1', 'failed', 'x:1'],
-    ['http://x:1', 'ok', 'http://x:1'],
-  ])('asks for no certificates for %s with the TLS check %s', async (typed, outcome, used) => {
-    const { service, lsp, endpoints, connections } = setup(() => connected);
-    lsp.answers['etcdList/diagnose'] = () => [{ checks: [{ name: 'TLS', outcome }] }];
-    endpoints.mockResolvedValueOnce(typed);
-    await service.add();
-    expect(connections.at(-1)).toEqual({ name: 'new', endpoints: [used] });
-  });
+    ['x:1', 'ok', true, 'https://x:1'],
+    ['x:1', 'failed', true, 'https://x:1'],
+    ['x:1', 'failed', undefined, 'x:1'],
+    ['http://x:1', 'ok', true, 'http://x:1'],
+  ])(
+    'asks for no certificates for %s with the TLS check %s, and TLS: %s',
+    async (typed, outcome, speaksTls, used) => {
+      const { service, lsp, endpoints, connections } = setup(() => connected);
+      lsp.answers['etcdList/diagnose'] = () => [{ checks: [{ name: 'TLS', outcome }], speaksTls }];
+      endpoints.mockResolvedValueOnce(typed);
+      await service.add();
+      expect(connections.at(-1)).toEqual({ name: 'new', endpoints: [used] });
+    },
+  );
 
   it('returns to the field that caused a failure, and keeps what was typed', async () => {
     const { service, lsp, connections, file, text, endpoints, ask } = setup(
