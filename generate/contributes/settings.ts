@@ -161,7 +161,7 @@ const SETTINGS: Readonly<Record<SettingName, Declaration>> = {
     group: 'other',
     order: 47,
     description:
-      "Offer tools to the chat in VS Code 1.101 or later, for the open connection. What they return goes to the provider of the chat's model.",
+      "Offer tools to the chat, for the open connection. What they return goes to the provider of the chat's model.",
     scope: 'application',
   },
   'metrics.port': {

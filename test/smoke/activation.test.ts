@@ -61,7 +61,7 @@ describe('activation', () => {
     expect(calls['warn']).toBeUndefined();
   });
 
-  it('goes on if the editor refuses the tools for the chat, as VS Code 1.100 does', () => {
+  it('goes on if the editor refuses the tools for the chat', () => {
     const calls = activate(REGISTER_MCP);
     expect(calls['warn']).toEqual([
       'Continuing without the tools for the chat. Error: refused by the editor',
@@ -96,8 +96,7 @@ describe('proposed APIs', () => {
     const files = readdirSync(join(root, 'client'), { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.ts') && leavesTypes.test(read('client', file)))
       .map((file) => basename(file));
-    // Its API is stable since 1.101.
-    expect(files).toEqual(['mcpProvider.ts']);
+    expect(files).toEqual([]);
   });
 
   it('are not in package.json', () => {
