@@ -4,12 +4,14 @@
  */
 import { BUILT_IN } from '#engine/kube/resources/resources';
 import { ROLES } from '#engine/scrape/families';
+import { DUMP_PATH } from '#engine/scrape/requestsInFlight';
 import type { ServerReading } from '#engine/scrape/serverReading';
 import type { EtcdReading } from '#protocol/reports/overview';
 import { Anonymizer } from '#diagnosis/audit/anonymize';
 import {
   PUBLIC_FLOWS,
   PUBLIC_GROUPS,
+  PUBLIC_KINDS,
   PUBLIC_SUBRESOURCES,
   PUBLIC_USERS,
   words,
@@ -20,9 +22,27 @@ import { familyOf } from '#diagnosis/metrics/describeSample';
 /** Fields and labels whose values Kubernetes or we choose, never a user. */
 const KEPT_FIELDS: ReadonlySet<string> = new Set(
   words(`
-    code dialect failure fallback kind operation outcome path provider reason role scope status
-    storage streamed success verb`),
+    code dialect failure fallback operation outcome provider reason role scope status storage
+    streamed success verb`),
 );
+
+/** Kubernetes' kinds of object, and our own kinds of query, family, history and error. */
+const KINDS: ReadonlySet<string> = new Set([
+  ...PUBLIC_KINDS,
+  ...words('rate count open helm events owner name exact estimated unknown noLeader other'),
+]);
+
+/** Fields that Kubernetes names. Users name annotations, entries and the fields of custom objects. */
+const OBJECT_FIELDS: ReadonlySet<string> = new Set(
+  words('metadata managedFields annotations labels spec status data binaryData'),
+);
+
+/** The parts of the paths that we request, other than groups and resources. */
+const PATH_PARTS: ReadonlySet<string> = new Set([
+  ...words('api apis version metrics readyz livez'),
+  ...DUMP_PATH.split('/'),
+]);
+const API_VERSION = /^v\d+(?:(?:alpha|beta)\d+)?$/;
 
 const PUBLIC_WORDS: ReadonlySet<string> = new Set([
   ...PUBLIC_FLOWS,
@@ -80,6 +100,18 @@ function anonymizeText(text: string, field: string, names: Anonymizer): string {
       return names.namespace(text);
     case 'fields':
       return names.replace('field', text);
+    case 'steps':
+      return names.replace('field', text, OBJECT_FIELDS);
+    case 'kind':
+      return names.replace('kind', text, KINDS);
+    case 'ownerKinds':
+      return names.replace('kind', text, PUBLIC_KINDS);
+    case 'finalizers':
+      return names.replace('finalizer', text);
+    case 'path':
+      return text.replace(/[^/]+/g, (part) =>
+        PATH_PARTS.has(part) || API_VERSION.test(part) ? part : word(part),
+      );
     case 'writer':
       return names.program(text);
     case 'key':

@@ -53,11 +53,15 @@ function usagePart(
 }
 
 function etcdOverview({ name, etcdUsage: usage }: EtcdReading, load?: OverviewPart): Overview {
-  const { status, health, sentences, blindSpots, doubts } = judgeEtcd(usage);
+  const { status, health, sentences, contents, blindSpots, doubts } = judgeEtcd(usage);
   const report = etcdReport(usage, { top: MAX_BARS });
   const largestFirst = report.databases.toSorted((a, b) => b.sizeBytes - a.sizeBytes);
   const notes = largestFirst.slice(0, 1).map(({ text }) => text);
-  const part = { ...usagePart(status, sentences, report), gauge: etcdGauge(usage), notes };
+  const part = {
+    ...usagePart(status, [...sentences, ...contents], report),
+    gauge: etcdGauge(usage),
+    notes,
+  };
   const gaps = [...blindSpots, ...describeFailedReads(usage), ...doubts];
   const overview = { about: [name], health, blindSpots: gaps };
   if (load) return { ...overview, parts: [part, load] };

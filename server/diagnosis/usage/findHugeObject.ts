@@ -13,7 +13,7 @@ const MAX_WRITE_BYTES = 1.5 * 1024 ** 2;
 /** Describes the largest object that was read, if it is near etcd's default limit for one write. */
 export function findHugeObject(usage: EtcdUsage): { clause: string; finding: Finding } | undefined {
   // JSON can be much larger than what etcd stores.
-  if (isServedUsage(usage)) return undefined;
+  if (isServedUsage(usage) && !usage.isServedAsStored) return undefined;
 
   const [largest, ...others] = usage.largestObjects.filter(
     ({ bytes }) => bytes >= NEARLY_FULL * MAX_WRITE_BYTES,

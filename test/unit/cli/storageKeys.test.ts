@@ -45,6 +45,17 @@ async function start(values: Record<string, Uint8Array>, keyNames: readonly stri
 const secrets = (...values: Uint8Array[]): Record<string, Uint8Array> =>
   Object.fromEntries(values.map((value, i) => [`/registry/secrets/web/s${i}`, value]));
 
+it.each([
+  ['some', [sealed('aescbc:v1:a'), utf8('{}')], true],
+  ['all', [sealed('aescbc:v1:a'), sealed('aescbc:v1:b')], false],
+  ['no', [utf8('{}')], false],
+])('says how to list unencrypted objects if %s are encrypted', async (_, values, isSaid) => {
+  const run = await start(secrets(...values));
+  const { printed } = await run();
+  const hint = /under ENCRYPTION in: etcd-list get secrets -A --show-storage .*--endpoints/;
+  expect(hint.test(printed)).toBe(isSaid);
+});
+
 describe('the name of a key', () => {
   it.each([
     ['aescbc:v1', 'team:blue'],

@@ -75,6 +75,17 @@ describe('on a context', () => {
   });
 
   it.each([
+    [1_400_000, true],
+    [1_000_000, false],
+  ])('warns of a custom object of %i bytes near the limit of a write: %s', async (bytes, warns) => {
+    const log = { ...configMap('north', 'log', bytes), apiVersion: 'a.example/v1', kind: 'Vault' };
+    const { usage } = await cluster([log], ({ pathname }) =>
+      pathname.includes('/customresourcedefinitions/') ? [403, { kind: 'Status' }] : undefined,
+    );
+    expect((await usage('vaults -n north')).text.includes('limit for one write')).toBe(warns);
+  });
+
+  it.each([
     [404, true],
     [403, false],
     [200, false],

@@ -12,6 +12,7 @@ const CARD = 'severity title when basis figures nextStep';
 const SIZES = 'objects bytes marginBytes averageBytes largestBytes historyBytes';
 const COUNTS =
   'requests writes throttled refused unfinished load seconds etcdReads etcdKeys etcdBytes sentBytes scanned';
+const LARGEST_FIELD = 'field share managers';
 const POSITION = 'line column';
 const INFORMER = 'form bytesPerObject bytes';
 
@@ -42,7 +43,11 @@ export const FIELDS = {
     verdict: 'cause sentences',
     remedies: 'text commands',
     total: SIZES,
-    resources: `resource prefix namespaces ${SIZES}`,
+    resources: `resource prefix namespaces contents ${SIZES}`,
+    'resources.contents': `exact largestField withOwner withoutOwner unreadable beingDeleted ownerKinds
+      finalizers hasCrd`,
+    // `field` is the name of a field, not its value.
+    'resources.contents.largestField': LARGEST_FIELD,
     'resources.namespaces': `namespace ${SIZES}`,
     unsized: 'resource objects',
     uncounted: 'resource bytes',
@@ -55,7 +60,8 @@ export const FIELDS = {
     // `fields` has the names of the fields that change, not their values.
     mostRewritten: 'key resource namespace name writes bytes deleted writer fields revisions',
     families: `kind name resource namespace objects bytes historyBytes deletedObjects exact writer
-      involvedObject`,
+      involvedObject largestField`,
+    'families.largestField': LARGEST_FIELD,
     outside: 'prefix keys bytes historyBytes exact',
     health: HEALTH,
     read: 'requests keys bytes',

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { shareText } from '#common/text/figures';
-import type { RequestSample } from '#engine/scrape/requestsInFlight';
+import { DUMP_PATH, type RequestSample } from '#engine/scrape/requestsInFlight';
 import { ScrapeReader } from '#engine/scrape/scrapeReader';
 import type { ServerHealth } from '#engine/scrape/serverHealth';
 import type { ServerReading } from '#engine/scrape/serverReading';
@@ -104,6 +104,17 @@ it('anonymizes errors, failed checks, and fields that it does not know', () => {
   const hidden = anonymizeReading(reading);
   expect(JSON.stringify(hidden)).not.toContain('acme');
   expect(overviewReport(hidden).parts[0]?.findings[0]?.reason).toBe('etcd-check-fails');
+});
+
+it.each([
+  [{ kind: 'Acme' }, { kind: 'kind-1' }],
+  [{ kind: 'Pod' }, { kind: 'Pod' }],
+  [{ kind: 'exact' }, { kind: 'exact' }],
+  [{ path: '/apis/acme.example/v1beta1/acmes' }, { path: '/apis/name-1/v1beta1/name-2' }],
+  [{ path: '/api/v1/pods' }, { path: '/api/v1/pods' }],
+  [{ path: DUMP_PATH }, { path: DUMP_PATH }],
+])('anonymizes %j as %j', (given, hidden) => {
+  expect(anonymizeReading({ name: 'acme', ...given })).toMatchObject(hidden);
 });
 
 it('still says which member an alarm belongs to, and what the control plane writes', () => {

@@ -51,6 +51,7 @@ async function measure(
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: ({ isDeleted }) => Promise.resolve(isDeleted ? {} : { writer: 'kneader' }),
     findMainAuthor: () => Promise.resolve(undefined),
+    measureFields: () => Promise.resolve([]),
   });
   const resources = breakdown.groups.map(({ resource, live }) =>
     resourceUsage(resource, live.bytes),
@@ -164,6 +165,7 @@ describe('the object that Events are about', () => {
     const value = encodeEnvelope('v1', 'Event', Buffer.concat([node, text(3, 'Rebooted')]));
     const place = new UsageTotals('/registry').places.find('/registry/events/a/b');
     expect(originOfValue(place, value)).toEqual({
+      metadata: {},
       family: { kind: 'events', name: 'reason Rebooted' },
       involvedObject: 'Node n1',
     });
@@ -256,7 +258,7 @@ describe('owners', () => {
     ['/registry/pods/a/b', encodeEnvelope('v1', 'Pod', new Uint8Array())],
   ])('are not taken from a foreign key, or from outside the metadata (%#)', (key, value) => {
     const place = new UsageTotals('/registry').places.find(key);
-    expect(originOfValue(place, value)).toEqual({});
+    expect(originOfValue(place, value).owner).toBeUndefined();
   });
 });
 

@@ -1,0 +1,252 @@
+/** `usage` says what the bytes are, how many objects have no owner, and what keeps objects in etcd. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { UsageDocument } from '#cli/usage/etcdFormats';
+import { utf8 } from '#common/cluster/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { startFakeCluster, type KubeJson } from '#test/apiServer/fakeCluster';
+import { encodeEnvelope } from '#test/objects/encode';
+import { messageField, varintField } from '#test/objects/wire';
+import { runCommand } from '#test/processes/inProcess';
+
+const SINCE = '2026-01-02T03:04:05Z';
+const CRDS = 'apiextensions.k8s.io/customresourcedefinitions';
+const text = (kB: number): string => 'x'.repeat(1000 * kB);
+const many = <T>(length: number, each: (i: number) => T): T[] =>
+  Array.from({ length }, (_, i) => each(i));
+
+const object = (kind: string, name: string, metadata: object = {}, body: object = {}) => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name, namespace: 'yard', ...metadata },
+  ...body,
+});
+
+const ownedBy = (kind: string) => ({ ownerReferences: [{ kind, name: 'one', uid: '1' }] });
+const heldBy = (...finalizers: string[]) => ({ deletionTimestamp: SINCE, finalizers });
+
+function commandsOn(flag: string) {
+  const run = async (line: string) => (await runCommand([...line.split(' '), flag])).stdout;
+  return {
+    text: async (line: string) => (await run(line)).replace(/\s+/g, ' '),
+    json: async (line: string) => JSON.parse(await run(`${line} -o json`)) as UsageDocument,
+  };
+}
+
+/** Each value is given by its key below the root. */
+async function onEtcdWith(values: Iterable<readonly [string, object]>) {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  for (const [path, value] of values) {
+    const bytes = value instanceof Uint8Array ? value : utf8(JSON.stringify(value));
+    etcd.store.put(utf8(`/registry/${path}`), bytes);
+  }
+
+  return commandsOn(`--endpoints=${etcd.endpoint}`);
+}
+
+const stored = (each: ReturnType<typeof object>) =>
+  [`${each.kind.toLowerCase()}s/yard/${each.metadata.name}`, each] as const;
+
+const SOURCES = {
+  etcd: (objects: ReturnType<typeof object>[]) => onEtcdWith(objects.map(stored)),
+  context: async (objects: KubeJson[]) =>
+    commandsOn(`--kubeconfig=${(await startFakeCluster(objects)).kubeconfig}`),
+};
+
+describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
+  it('names managedFields and counts their managers, and does not blame the content', async () => {
+    const managedFields = many(40, (i) => ({ manager: `m${i % 20}`, fieldsV1: { f: text(5) } }));
+    const maps = many(6, (i) => object('ConfigMap', `${'abcdef'[i]}`, { managedFields }));
+    const usage = await start(maps);
+    const printed = await usage.text('usage configmaps --verbose');
+    expect(printed).toContain(
+      'The field metadata.managedFields takes about 100 % of the large configmaps, with up to 20 managers each.',
+    );
+    expect(printed).not.toMatch(/outside of etcd/);
+    expect((await usage.json('usage configmaps')).resources[0]?.contents?.largestField).toEqual({
+      field: 'metadata.managedFields',
+      share: expect.closeTo(1) as number,
+      managers: 20,
+    });
+  });
+
+  it.each([
+    [
+      'ConfigMap',
+      { annotations: { 'a.example/b': text(9) } },
+      {},
+      'metadata.annotations.a.example/b',
+    ],
+    ['ConfigMap', {}, { data: { big: text(9), small: text(1) } }, 'data.big'],
+    ['ConfigMap', {}, { data: { a: text(3), b: text(3), c: text(3) } }, 'data'],
+    ['Pod', {}, { status: { history: [{ note: text(9) }] } }, 'status.history'],
+    ['Pod', {}, { spec: { a: { b: { c: text(9) } } } }, 'spec.a.b'],
+    ['Secret', { annotations: { private: text(9) } }, {}, 'metadata.annotations'],
+    ['Secret', {}, { data: { private: text(9) } }, 'data'],
+    [
+      'Pod',
+      { labels: { a: text(3) } },
+      { spec: { a: text(3) }, status: { a: text(3) } },
+      undefined,
+    ],
+  ])('finds the largest field of a %s (%#)', async (kind, metadata, body, field) => {
+    const usage = await start(many(3, (i) => object(kind, `${'abc'[i]}`, metadata, body)));
+    const { resources, verdict } = await usage.json(`usage ${kind}`);
+    expect(resources[0]?.contents?.largestField?.field).toBe(field);
+    const sentence = verdict.sentences.find((each) => each.startsWith('The field'));
+    expect(sentence?.split(' ')[2]).toBe(field);
+    expect(sentence ?? '').not.toContain('manager');
+  });
+
+  it('names the field of the family that is the cause, and not that of the other objects', async () => {
+    const reports = many(30, (i) =>
+      object('ConfigMap', `report-${i}`, {}, { status: { log: text(50) } }),
+    );
+    const usage = await start([
+      object('ConfigMap', 'a', {}, { spec: { a: text(90) } }),
+      ...reports,
+    ]);
+    const printed = await usage.text('usage configmaps');
+    expect(printed).toContain(
+      'The field status.log takes about 100 % of the configmaps (named report-*).',
+    );
+    expect(printed).not.toContain('find what creates them');
+  });
+
+  it('counts the objects without an owner, and those that are being deleted', async () => {
+    const usage = await start([
+      ...many(3, (i) => object('Secret', `owned-${i}`, ownedBy(i === 0 ? 'CronJob' : 'Job'))),
+      ...many(5, (i) => object('Secret', `loose-${i}`, { finalizers: ['a.example/idle'] })),
+      object('Secret', 'held', heldBy('a.example/guard')),
+    ]);
+    expect(await usage.text('usage secrets')).toContain(
+      "6 of the 9 secrets have no ownerReferences; the others' owners are of kind Job, CronJob. 1 of the 9 secrets is being deleted, held by the finalizer a.example/guard.",
+    );
+    expect((await usage.json('usage secrets')).resources[0]?.contents).toMatchObject({
+      exact: true,
+      withOwner: 3,
+      withoutOwner: 6,
+      unreadable: 0,
+      beingDeleted: 1,
+      finalizers: ['a.example/guard'],
+      hasCrd: null,
+    });
+  });
+
+  it.each([[{}], [ownedBy('Job')]])(
+    'says nothing of owners if all are alike: %j',
+    async (owner) => {
+      const usage = await start(many(3, (i) => object('Pod', `p${i}`, owner)));
+      expect(await usage.text('usage pods')).not.toMatch(
+        /ownerReferences;|being deleted|unreadable/,
+      );
+    },
+  );
+});
+
+describe('on etcd', () => {
+  const field = (number: number, ...parts: (string | Uint8Array)[]): Uint8Array =>
+    messageField(
+      number,
+      Buffer.concat(parts.map((it) => (typeof it === 'string' ? utf8(it) : it))),
+    );
+  const secret = (metadata: Uint8Array[], ...rest: Uint8Array[]): Uint8Array =>
+    encodeEnvelope('v1', 'Secret', Buffer.concat([field(1, ...metadata), ...rest]));
+  const entry = (number: number, key: string, kB: number): Uint8Array =>
+    field(number, field(1, key), field(2, text(kB)));
+
+  it('measures protobuf as it is stored, where JSON would make data a third larger', async () => {
+    const value = secret([entry(12, 'private', 11)], entry(2, 'private', 9));
+    const usage = await onEtcdWith([['secrets/yard/a', value]]);
+    const printed = await usage.text('usage secrets');
+    expect(printed).toContain('The field metadata.annotations takes about 55 % of the secrets.');
+    expect(printed).not.toContain('private');
+  });
+
+  it.each([
+    [[field(1, entry(12, 'note', 9))], 'metadata.annotations.note'],
+    [[entry(2, 'big', 9), entry(2, 'small', 1)], 'data.big'],
+    [
+      [field(1, ...many(9, (i) => field(17, field(1, `m${i}`), field(3, text(1)))))],
+      'metadata.managedFields',
+    ],
+  ])('names the field of a protobuf ConfigMap (%#)', async (parts, name) => {
+    const value = encodeEnvelope('v1', 'ConfigMap', Buffer.concat(parts));
+    const usage = await onEtcdWith([['configmaps/yard/a', value]]);
+    expect(await usage.text('usage configmaps')).toContain(`The field ${name} takes`);
+  });
+
+  it('counts encrypted and damaged objects apart from those without an owner', async () => {
+    const mark = field(9, varintField(1, 1_700_000_000));
+    const values = [
+      secret([field(13, field(1, 'Job'), field(3, 'one'), field(4, '1'))]),
+      secret([mark, field(14, 'a.example/guard')]),
+      secret([field(9), field(14, 'a.example/idle')]),
+      utf8('k8s:enc:aescbc:v1:key:0123456789abcdef'),
+      utf8('{"kind":"Secret","metadata":{"name":"cut off'),
+      secret([mark, field(14, 'a.example/guard"hunter2')]),
+    ];
+    const usage = await onEtcdWith(values.map((value, i) => [`secrets/yard/s${i}`, value]));
+    expect((await usage.json('usage secrets')).resources[0]?.contents).toMatchObject({
+      withOwner: 1,
+      withoutOwner: 2,
+      unreadable: 3,
+      beingDeleted: 1,
+      finalizers: ['a.example/guard'],
+    });
+    expect(await usage.text('usage secrets')).toContain('3 of the 6 secrets are encrypted or');
+  });
+
+  it.each([
+    [[], 3],
+    [['--encryption-config=samples/encryption.yaml'], 0],
+  ])('reads the owners of encrypted Secrets only with their key: %j', async (flags, unreadable) => {
+    const words = ['usage secrets', ...flags].join(' ');
+    const { resources } = await commandsOn('--snapshot=samples/secrets.db').json(words);
+    expect(resources[0]?.contents).toMatchObject({ unreadable, withoutOwner: 3 - unreadable });
+  });
+
+  const custom = (plural: string, metadata: object = {}) =>
+    many(
+      2,
+      (i) => [`acme.example/${plural}/yard/c${i}`, object('Acme', `c${i}`, metadata)] as const,
+    );
+  const defined = (plural: string) => [`${CRDS}/${plural}.acme.example`, {}] as const;
+  const pods = [stored(object('Pod', 'web')), stored(object('Pod', 'leaving', heldBy()))];
+
+  it.each(['usage', 'usage -n yard'])('%s names what has no CRD, or is held', async (line) => {
+    const usage = await onEtcdWith([
+      ...pods,
+      ...custom('crates'),
+      ...custom('barges', heldBy('acme.example/moor', 'acme.example/unload')),
+      ...custom('cranes'),
+      defined('barges'),
+      defined('cranes'),
+    ]);
+    const { sentences } = (await usage.json(line)).verdict;
+    expect(sentences.filter((each) => /CRD|being deleted/.test(each))).toEqual([
+      '2 of the 2 barges.acme.example are being deleted, held by the finalizers acme.example/moor, acme.example/unload.',
+      'The resource crates.acme.example has no CRD here.',
+    ]);
+  });
+
+  it('counts the resources beyond the third that have no CRD', async () => {
+    const usage = await onEtcdWith(['as', 'bs', 'cs', 'ds', 'es'].flatMap((name) => custom(name)));
+    const printed = await usage.text('usage');
+    expect(printed.match(/has no CRD here/g)).toHaveLength(3);
+    expect(printed).toContain('2 more resources have no CRD');
+  });
+
+  it("anonymizes owners' kinds, annotations and finalizers", async () => {
+    const annotations = { 'acme.example/note': text(400) };
+    const usage = await onEtcdWith(
+      [ownedBy('Acme'), ownedBy('Job'), heldBy('acme.example/guard')].map((metadata, i) =>
+        stored(object('ConfigMap', `${'abc'[i]}`, { annotations, ...metadata })),
+      ),
+    );
+    expect((await usage.text('overview -o json')).match(/acme/gi)).toHaveLength(3);
+    const hidden = await usage.text('overview --anonymize -o json');
+    expect(hidden).not.toMatch(/acme/i);
+    expect(hidden).toMatch(/metadata\.annotations\.field-1 .* kind kind-1, Job\..* finalizer-1/);
+  });
+});
