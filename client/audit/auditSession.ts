@@ -35,10 +35,7 @@ export type Logs = AuditParams['paths'];
 export interface AuditSetup {
   readonly extension: Uri;
   readonly lsp: Pick<LspClient, 'request' | 'auditProgress'>;
-  readonly connections: Pick<
-    Connections,
-    'ensureOpen' | 'isOpen' | 'findSources' | 'requireTrust' | 'formerNames'
-  >;
+  readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen' | 'findSources' | 'requireTrust'>;
   readonly panel: Pick<ListPanel, 'explainQuery' | 'runQuery'>;
   readonly access: EditorAccess;
   readonly texts: Pick<ResultDocuments, 'open'>;
@@ -133,10 +130,7 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     { token, progress }: ReportWork<AuditPageReport>,
   ): Promise<AuditPageReport> {
     const { lsp, connections } = this.setup;
-    const open =
-      source !== null && connections.isOpen(source)
-        ? connections.formerNames.resolve(source)
-        : null;
+    const open = source !== null && connections.isOpen(source) ? source : null;
     const handle = open ? takeHandle(this.setup.access.facts().status) : undefined;
     const params = { paths: this.logs, range, source: open, anonymize, handle };
     return followRun(
@@ -164,13 +158,16 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     });
   }
 
-  private async addSizes(): Promise<void> {
-    const source = this.logs === null ? DEMO.source : await this.chooseCluster();
+  protected override readOther(source: SourceId | undefined): Promise<void> {
+    return this.addSizes(source);
+  }
+
+  private async addSizes(given?: SourceId): Promise<void> {
+    const source = this.logs === null ? DEMO.source : (given ?? (await this.chooseCluster()));
     if (source === undefined) return;
 
-    const { connections } = this.setup;
-    await connections.ensureOpen(source);
-    await this.show({ source: connections.formerNames.keep(source) });
+    await this.setup.connections.ensureOpen(source);
+    await this.show({ source });
   }
 
   private async chooseCluster(): Promise<SourceId | undefined> {

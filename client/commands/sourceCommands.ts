@@ -3,7 +3,7 @@ import { commands as vscodeCommands, Uri, window } from 'vscode';
 import { plainText } from '#common/text/escape';
 import { FailureError } from '#protocol/messages/errors';
 import { commands, views } from '#protocol/names';
-import type { SourceId } from '#protocol/connections/sources';
+import { withAddress, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { askChoice, confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
@@ -47,7 +47,7 @@ export class SourceCommands {
       [commands.diagnoseConnection]: async (row: unknown) => {
         connections.requireTrust();
         const source = await this.choose(row, 'Diagnose connection', ['etcd']);
-        if (source) await this.services.diagnoses.show(connections.formerNames.keep(source));
+        if (source) await this.services.diagnoses.show(withAddress(source, connections.all()));
       },
       [commands.showOverview]: (row: unknown) => this.showOverview(row),
       [commands.showUsage]: (row: unknown) => this.showUsage(row),
@@ -157,8 +157,7 @@ export class SourceCommands {
       (status.state === 'connected' ? status.source : await chooseSource(title, all()));
     if (!source) return undefined;
 
-    await connections.ensureOpen(source);
-    return connections.formerNames.keep(source);
+    return (await connections.ensureOpen(source)).source ?? undefined;
   }
 
   private async listContext(row: unknown): Promise<void> {

@@ -1,4 +1,5 @@
 /** Connects, disconnects and remembers; the language server holds the connection itself. */
+import * as v from 'valibot';
 import type { CancellationToken } from 'vscode';
 import { plainText } from '#common/text/escape';
 import { takeHandle, type ConnectionHandle } from '#protocol/messages/handle';
@@ -6,7 +7,7 @@ import { FailureError, type Failure } from '#protocol/messages/errors';
 import type { DiagnosedEndpoint } from '#protocol/connections/connections';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ConnectionSetting } from '#protocol/settings';
-import { fits } from '#protocol/messages/schema';
+import { fits, valueIfValid } from '#protocol/messages/schema';
 import {
   sameSource,
   SourceId,
@@ -14,11 +15,12 @@ import {
   type ConnectSnapshotParams,
 } from '#protocol/connections/sources';
 import { cancelledFailure, refused } from '../lsp/failure';
+import { hashAddress } from './address';
 import { ConnectionForm, type ConnectionFormSetup, tryToConnect, wentBack } from './connectionForm';
+import { ConnectionGone } from './connectionGone';
 import type { Prompts } from './connectionPrompts';
 import { Emitter } from '../common/emitter';
 import type { Memory } from '../common/memory';
-import { FormerNames } from './formerNames';
 import { DEMO, qualifiedId, type KnownSource } from './knownSource';
 import { KubeContexts, type KubeContextsSetup } from './kubeContexts';
 import type { SecretKind, Secrets } from './secrets';
@@ -45,6 +47,8 @@ export interface ConnectionsSetup extends KubeContextsSetup {
 type Connect = (token?: CancellationToken) => Promise<ConnectionStatus>;
 
 interface OpenOptions {
+  /** Replaces the saved root while the connection is open. It stays the same connection. */
+  readonly root?: string | undefined;
   readonly token?: CancellationToken | undefined;
   /** A dismissed prompt returns to the step before it, so it has a Back button. */
   readonly canGoBack?: boolean;
@@ -55,6 +59,9 @@ type GivenSecrets = { [K in SecretKind]?: string };
 const LAST_SOURCE_KEY = 'etcdList.lastSource';
 /** The name of an etcd connection. Earlier versions stored only this. */
 const LAST_ETCD_KEY = 'etcdList.lastConnection';
+/** Earlier versions stored each rename here: the former name, and the next one. */
+const FORMER_NAMES_KEY = 'etcdList.formerNames';
+const StoredRenames = v.array(v.tuple([v.string(), v.string()]));
 
 export const untrusted: Failure = {
   code: 'untrusted',
@@ -78,13 +85,10 @@ export class Connections {
   private status: ConnectionStatus = { state: 'disconnected' };
   private readonly snapshots: SnapshotFiles;
   private readonly form: ConnectionForm;
-  readonly formerNames: FormerNames;
 
   constructor(private readonly setup: ConnectionsSetup) {
     this.contexts = new KubeContexts(setup, () => this.noteSettings());
     this.snapshots = new SnapshotFiles(setup.memory);
-    this.formerNames = new FormerNames(setup.memory, () => setup.settings.read().connections);
-    this.formerNames.follow();
     this.form = new ConnectionForm({
       ...setup,
       change: (before, next) => this.change(before, next),
@@ -98,14 +102,34 @@ export class Connections {
 
   /** Every source but the demo, in a fixed order. Contexts appear after `contexts.find()`. */
   all(): readonly KnownSource[] {
-    const etcds = this.setup.settings
-      .read()
-      .connections.map(({ name, endpoints }): KnownSource => ({
-        source: { kind: 'etcd', id: name },
-        name,
-        detail: endpoints.join(', '),
-      }));
+    const etcds = this.setup.settings.read().connections.map((connection): KnownSource => ({
+      source: this.sourceOf(connection),
+      name: connection.name,
+      detail: connection.endpoints.join(', '),
+    }));
     return [...etcds, ...this.contexts.all(), ...this.snapshots.all()];
+  }
+
+  private sourceOf(written: ConnectionSetting): SourceId {
+    const source = { kind: 'etcd', id: written.name } as const;
+    try {
+      return { ...source, address: hashAddress(this.setup.expand(written)) };
+    } catch {
+      // A variable is not set, for example. Connecting says so.
+      return source;
+    }
+  }
+
+  /** The names that earlier releases saw renamed or removed. */
+  formerNames(): readonly string[] {
+    return valueIfValid(StoredRenames, this.setup.memory.get(FORMER_NAMES_KEY))?.flat() ?? [];
+  }
+
+  /** Whether the source is a saved etcd that was renamed, changed or removed, and is no longer open. */
+  isGone(source: SourceId): boolean {
+    if (source.kind !== 'etcd' || this.isOpen(source)) return false;
+
+    return !this.all().some((each) => sameSource(each.source, source));
   }
 
   /**
@@ -116,7 +140,7 @@ export class Connections {
     const { memory, settings } = this.setup;
     const hasPinned = settings.read().contexts.length > 0;
     const stored = memory.get(LAST_SOURCE_KEY) ?? { kind: 'etcd', id: memory.get(LAST_ETCD_KEY) };
-    const last = fits(SourceId, stored) && this.formerNames.resolve(stored);
+    const last = fits(SourceId, stored) && stored;
     const rank = ({ source, isCurrent }: KnownSource): number => {
       if (last && sameSource(source, last)) return 0;
 
@@ -136,9 +160,8 @@ export class Connections {
   nameOf(source: SourceId): string {
     if (source.kind === 'snapshot') return this.snapshots.nameOf(source.id);
 
-    const present = this.formerNames.resolve(source);
-    const known = [DEMO, ...this.all()].find((each) => sameSource(each.source, present));
-    return known?.name ?? present.id;
+    const known = [DEMO, ...this.all()].find((each) => sameSource(each.source, source));
+    return known?.name ?? source.id;
   }
 
   /** Connects without asking. `root` replaces the storage root of an etcd or a snapshot. */
@@ -151,12 +174,14 @@ export class Connections {
     if (kind === 'demo') return this.connectDemo(token);
 
     this.requireTrust();
-    const changes = root === undefined ? {} : { root };
     switch (kind) {
       case 'etcd':
-        return this.openSaved(this.written(source), changes, token);
+        return this.openSaved(this.written(source), { root, token });
       case 'snapshot':
-        return this.openSnapshot({ ...this.snapshots.params(id), ...changes }, token);
+        return this.openSnapshot(
+          { ...this.snapshots.params(id), ...(root !== undefined && { root }) },
+          token,
+        );
       case 'context':
         return this.openContext(source, token);
     }
@@ -179,10 +204,7 @@ export class Connections {
     }
 
     const opened = await this.open(source, undefined, token);
-    if (
-      opened.state === 'connected' &&
-      sameSource(opened.source, this.formerNames.resolve(source))
-    ) {
+    if (opened.state === 'connected' && sameSource(opened.source, source)) {
       return takeHandle(opened);
     }
 
@@ -191,8 +213,7 @@ export class Connections {
   }
 
   isOpen(source: SourceId): boolean {
-    const present = this.formerNames.resolve(source);
-    return this.status.state === 'connected' && sameSource(this.status.source, present);
+    return this.status.state === 'connected' && sameSource(this.status.source, source);
   }
 
   /** Fails before the open connection is given up for a source that does not exist. */
@@ -264,6 +285,10 @@ export class Connections {
       if (this.isOpen(source)) await this.renameOpen(this.nameOf(source));
     } else {
       await settings.changeConnection(name, { ...this.written(source), name: next });
+      if (this.isOpen(source)) {
+        await this.renameOpen(next);
+        await this.noteUsed({ ...source, id: next });
+      }
     }
 
     this.noteSettings();
@@ -292,7 +317,6 @@ export class Connections {
       for (const kind of forget) await secrets.forget(connection, kind);
       secrets.endSession(connection);
       await settings.changeConnection(source.id);
-      this.formerNames.noteRemoved(source.id);
     }
 
     this.noteSettings();
@@ -335,20 +359,15 @@ export class Connections {
   }
 
   private written(source: SourceId): ConnectionSetting {
-    const { id } = this.formerNames.resolve(source);
-    const found = this.setup.settings.read().connections.find((one) => one.name === id);
+    const { connections } = this.setup.settings.read();
+    const found = connections.find((each) => sameSource(this.sourceOf(each), source));
     if (found) return found;
 
-    throw refused(`The setting etcdList.connections has no connection "${plainText(id)}".`);
+    const { status } = this;
+    throw new ConnectionGone(source, status.state === 'connected' ? status : undefined);
   }
 
   noteSettings(): void {
-    const renames = this.formerNames.follow();
-    const open = this.status.state === 'connected' ? this.status.source : undefined;
-    const next = open?.kind === 'etcd' ? renames.get(open.id) : undefined;
-
-    // It fails only if the connection has closed meanwhile.
-    if (next !== undefined) this.renameOpen(next).catch(() => undefined);
     this.changed.fire(this.sources());
   }
 
@@ -375,11 +394,13 @@ export class Connections {
   }
 
   /** The settings of a source, and the secrets that the user gave for it. Never prompts. */
-  async detailsOf({ kind, id }: SourceId): Promise<SourceDetails> {
-    if (kind === 'snapshot') return this.snapshots.params(id);
+  async detailsOf(source: SourceId): Promise<SourceDetails> {
+    if (source.kind === 'snapshot') return this.snapshots.params(source.id);
 
     const { settings, secrets, expand } = this.setup;
-    const saved = settings.read().connections.find(({ name }) => kind === 'etcd' && name === id);
+    const saved = settings
+      .read()
+      .connections.find((each) => sameSource(this.sourceOf(each), source));
     if (saved === undefined) return {};
 
     const connection = expand(saved);
@@ -452,11 +473,10 @@ export class Connections {
   /** Asks for a user if etcd now requires one, and saves it once it connects. */
   private async openSaved(
     saved: ConnectionSetting,
-    changes: Pick<ConnectionSetting, 'root'>,
-    token?: CancellationToken,
+    options: OpenOptions,
   ): Promise<ConnectionStatus> {
     const { status, failure } = await tryToConnect(
-      () => this.openEtcd({ ...saved, ...changes }, { token }),
+      () => this.openEtcd(saved, options),
       ({ needs }) => needs === 'user',
     );
     if (failure?.needs !== 'user') return status;
@@ -470,7 +490,7 @@ export class Connections {
 
       const withUser = { ...saved, user };
       const opened = await tryToConnect(
-        () => this.openEtcd({ ...withUser, ...changes }, { token, canGoBack: true }),
+        () => this.openEtcd(withUser, { ...options, canGoBack: true }),
         wentBack,
       );
       if (opened.status.state === 'connected') await this.change(saved, withUser);
@@ -483,21 +503,23 @@ export class Connections {
 
   private async openEtcd(
     written: ConnectionSetting,
-    { token, canGoBack = false }: OpenOptions,
+    { root, token, canGoBack = false }: OpenOptions,
   ): Promise<ConnectionStatus> {
-    const connection = this.setup.expand(written);
+    const { expand } = this.setup;
+    const address = hashAddress(expand(written));
+    const connection = expand(root === undefined ? written : { ...written, root });
     const { secrets: given, asked } = await this.givenSecrets(connection, canGoBack);
-    this.requested = { kind: 'etcd', id: connection.name };
+    this.requested = { kind: 'etcd', id: connection.name, address };
     for (;;) {
       const { status, failure } = await tryToConnect(
-        () => this.setup.lsp.request('etcdList/connect', { connection, ...given }, token),
+        () => this.setup.lsp.request('etcdList/connect', { connection, address, ...given }, token),
         ({ needs }) => needs !== undefined && needs !== 'user',
       );
       const wanted = failure?.needs;
 
       // Only secrets are asked for here. The caller asks for a missing user.
       if (wanted === undefined || wanted === 'user') {
-        if (status.state === 'connected') await this.succeeded(connection, given, asked);
+        if (status.state === 'connected') await this.succeeded(connection, address, given, asked);
         return status;
       }
 
@@ -544,6 +566,7 @@ export class Connections {
 
   private async succeeded(
     connection: ConnectionSetting,
+    address: string,
     given: GivenSecrets,
     asked: ReadonlySet<SecretKind>,
   ): Promise<void> {
@@ -552,6 +575,7 @@ export class Connections {
     this.again = () =>
       lsp.request('etcdList/connect', {
         connection: { ...connection, name: this.etcdName },
+        address,
         ...given,
       });
     for (const kind of asked) {
@@ -564,7 +588,7 @@ export class Connections {
       );
     }
 
-    await this.noteUsed({ kind: 'etcd', id: connection.name });
+    await this.noteUsed({ kind: 'etcd', id: connection.name, address });
   }
 
   private async offerToRemember(

@@ -5,9 +5,9 @@ import type { ConnectionField } from '#protocol/connections/connections';
 import type { ConnectionSetting } from '#protocol/settings';
 import { askPath, askText, whileBusy } from '../common/notices';
 import type { FileField, FormPrompts, FormTextField } from './connectionForm';
+import { DEFAULT_ROOT } from './address';
 
 const title = 'etcd LIST: Connection';
-const DEFAULT_ROOT = '/registry';
 
 const fileLabels: Readonly<Record<FileField, string>> = {
   ca: 'CA certificate',

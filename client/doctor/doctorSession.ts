@@ -8,27 +8,29 @@ import { fits } from '#protocol/messages/schema';
 import type { Connections } from '../connections/connections';
 import { ReportSession, type ReportTab } from '../reports/reportSession';
 
-const titleOf = (name: string): string => `Diagnosis: ${plainText(name)}`;
-
 export class DoctorSession extends ReportSession<DoctorReport> {
   constructor(
     private readonly source: SourceId,
-    private readonly connections: Pick<Connections, 'diagnose' | 'nameOf'>,
+    private readonly connections: Pick<Connections, 'diagnose'>,
     tab: ReportTab<DoctorReport>,
   ) {
-    super(titleOf(connections.nameOf(source)), tab);
+    super(`Diagnosis: ${plainText(source.id)}`, tab);
   }
 
   refresh(): Promise<void> {
     return this.run('Checking the connection…', async ({ token, show }) => {
       show(null);
       const endpoints = await this.connections.diagnose(this.source, token);
-
-      // The connection may have been renamed since the page opened.
-      const name = this.connections.nameOf(this.source);
-      this.title = titleOf(name);
-      show({ connection: plainText(name), endpoints });
+      show({ connection: plainText(this.source.id), endpoints });
     });
+  }
+
+  protected override canRead({ kind }: SourceId): boolean {
+    return kind === 'etcd';
+  }
+
+  protected override async readOther(source: SourceId | undefined): Promise<void> {
+    await vscodeCommands.executeCommand(commands.diagnoseConnection, { source });
   }
 
   protected async act(message: unknown): Promise<void> {

@@ -8,7 +8,7 @@ import { fits } from '#protocol/messages/schema';
 import { listOfEntry, type PanelList } from '#protocol/queries/panelList';
 import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
-import { DEMO, recordedSource } from '../connections/knownSource';
+import { DEMO } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { HistoryView } from '../objects/historyView';
@@ -27,7 +27,7 @@ export interface ExplorerSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
   readonly connections: Connections;
-  readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
+  readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery' | 'showPast'>;
   readonly recent: RecentTree;
   readonly historyView: Pick<HistoryView, 'show'>;
 }
@@ -131,8 +131,15 @@ export class Explorer {
   }
 
   private async runAgain(entry: HistoryEntry): Promise<void> {
-    const { connections } = this.setup;
-    const source = recordedSource(connections.formerNames.resolveEntry(entry), connections.all());
+    const { connections, panel } = this.setup;
+    const { source } = entry;
+
+    // The panel asks where to run it.
+    if (source && connections.isGone(source)) {
+      panel.showPast(entry);
+      return;
+    }
+
     const handle = source && (await connections.ensureOpen(source));
     await this.run(entry.query, handle, listOfEntry(entry));
   }

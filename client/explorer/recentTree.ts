@@ -4,7 +4,6 @@ import type { TreeDataProvider } from 'vscode';
 import type { HistoryEntry } from '#protocol/model';
 import { listEnding } from '#protocol/queries/panelList';
 import { commands } from '#protocol/names';
-import type { Subscription } from '../common/emitter';
 import type { Memory } from '../common/memory';
 import type { Connections } from '../connections/connections';
 import { History, historyKey } from '../panel/history';
@@ -31,14 +30,12 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   readonly onDidChangeTreeData = this.changed.event;
   /** Changes to it show in this view. */
   readonly history: History;
-  private readonly renames: Subscription;
 
   constructor(
     private readonly workspaceState: Memory,
-    connections: Pick<Connections, 'formerNames' | 'changed'>,
+    connections: Pick<Connections, 'all' | 'formerNames'>,
   ) {
-    this.history = new History(this.memory, connections.formerNames);
-    this.renames = connections.changed.on(() => this.changed.fire(undefined));
+    this.history = new History(this.memory, connections);
   }
 
   /** Wraps the workspace state, and refreshes this view when the history changes. */
@@ -62,7 +59,6 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   }
 
   dispose(): void {
-    this.renames.dispose();
     this.changed.dispose();
   }
 }

@@ -53,7 +53,7 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
       if (this.report === null) showAnswers({ about: [], health: [], parts: [], blindSpots: [] });
       const handle = await connections.ensureOpen(this.source, token);
 
-      // The connection may have been renamed since the page opened.
+      // A context may have been renamed since the page opened.
       this.title = overviewTitle(connections.nameOf(this.source));
       progress('Reading…');
       const onStep = (step: OverviewProgress): void => {
@@ -78,6 +78,10 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
 
   protected override hasFigures(report: OverviewPageReport | null): boolean {
     return report !== null && report.about.length + report.parts.length > 0;
+  }
+
+  protected override async readOther(source: SourceId | undefined): Promise<void> {
+    await vscodeCommands.executeCommand(commands.showOverview, { source });
   }
 
   protected async act(action: unknown): Promise<void> {

@@ -117,7 +117,7 @@ export class Bridge {
     private readonly post: (message: Message) => void,
   ) {
     const { lsp, status, connections, memory } = setup;
-    this.history = new History(memory, connections.formerNames);
+    this.history = new History(memory, connections);
     this.columnChoices = new ColumnChoices(setup.everywhere);
     this.runs = new Runs(lsp, (entry) => void this.record(entry), Date.now);
     this.subscriptions = [
@@ -131,11 +131,7 @@ export class Bridge {
       }),
       lsp.resourcesSoFar.on((soFar) => this.page?.notify('resourcesSoFar', soFar)),
       lsp.watchCachesChanged.on((caches) => this.page?.notify('watchCaches', caches)),
-      connections.changed.on((sources) => {
-        this.page?.notify('renames', connections.formerNames.read());
-        this.page?.notify('connections', sources);
-        this.refreshHistory();
-      }),
+      connections.changed.on((sources) => this.page?.notify('connections', sources)),
       lsp.serverGone.on((gone) => this.page?.notify('serverGone', gone)),
     ];
   }
@@ -172,7 +168,7 @@ export class Bridge {
   }
 
   showPast(entry: HistoryEntry): void {
-    this.whenReady('showPast', this.setup.connections.formerNames.resolveEntry(entry));
+    this.whenReady('showPast', entry);
   }
 
   refreshHistory(): void {
@@ -314,7 +310,7 @@ export class Bridge {
       status: status.status,
       trusted: status.current.trusted,
       connections: connections.sources(),
-      renames: connections.formerNames.read(),
+      formerNames: connections.formerNames(),
       history: this.history.entries(),
       interrupted,
       watchCaches: lsp.watchCaches,

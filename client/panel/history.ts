@@ -1,11 +1,13 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
+import { withAddress } from '#protocol/connections/sources';
 import { withPlan } from '#protocol/costs/storedRun';
 import { headAndTail } from '#protocol/messages/keptRequests';
 import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/messages/schema';
 import { listOfEntry } from '#protocol/queries/panelList';
 import type { Memory } from '../common/memory';
-import type { FormerNames } from '../connections/formerNames';
+import type { Connections } from '../connections/connections';
+import { recordedSource } from '../connections/knownSource';
 
 export const maxRuns = 50;
 /** Maximum size of all runs together, in UTF-16 units of JSON. */
@@ -16,13 +18,14 @@ export const historyKey = 'etcdList.history';
 /** Equal for runs of one query on one connection. */
 function repeatKey(entry: HistoryEntry): string {
   const { connection, source, query, extent } = listOfEntry(entry);
-  return JSON.stringify([connection, source?.kubeconfig, extent, Object.entries(query).toSorted()]);
+  const where = [connection, source?.kubeconfig, source?.address];
+  return JSON.stringify([where, extent, Object.entries(query).toSorted()]);
 }
 
 export class History {
   constructor(
     private readonly memory: Memory,
-    private readonly formerNames?: FormerNames,
+    private readonly connections?: Pick<Connections, 'all' | 'formerNames'>,
   ) {}
 
   /** Newest first. An earlier version may have kept another form, and a user may have edited the file. */
@@ -31,7 +34,14 @@ export class History {
     if (!Array.isArray(kept)) return [];
 
     const entries = kept.filter((entry) => fits(HistoryEntry, entry)).map(withPlan);
-    return entries.map((entry) => this.formerNames?.resolveEntry(entry) ?? entry);
+    if (!this.connections) return entries;
+
+    const known = this.connections.all();
+    const formerNames = this.connections.formerNames();
+    return entries.map((entry) => {
+      const source = recordedSource(entry, known);
+      return source ? { ...entry, source: withAddress(source, known, formerNames) } : entry;
+    });
   }
 
   /** The newest run of each query. */

@@ -10,14 +10,14 @@ import { UsageSubject } from '../usage/usageSession';
 import { formatOf, sourceFormat } from './storedPage';
 
 export function registerPages(services: Services, comparison: WaysComparison): Disposable[] {
-  const { context, overviews, usage, audits, metrics, diagnoses } = services;
+  const { context, connections, overviews, usage, audits, metrics, diagnoses } = services;
   const { version } = context.extension.packageJSON as { readonly version: string };
   return [
-    overviews.register(version, sourceFormat(formatOf(SourceId))),
-    usage.register(version, sourceFormat(formatOf(UsageSubject))),
+    overviews.register(version, sourceFormat(formatOf(SourceId), connections)),
+    usage.register(version, sourceFormat(formatOf(UsageSubject), connections)),
     audits.register(version, formatOf(LogPaths)),
     metrics.pages.register(version, subjectFormat),
-    diagnoses.register(version, sourceFormat(formatOf(SourceId))),
+    diagnoses.register(version, sourceFormat(formatOf(SourceId), connections)),
     comparison.register(version, formatOf(CompareParams)),
   ];
 }

@@ -1,11 +1,10 @@
 /** Opens and tracks the editor tabs of one kind of report. */
-import { createHash } from 'node:crypto';
 import { ViewColumn, window, type Disposable, type Uri, type WebviewPanel } from 'vscode';
 import type { ReportKind } from '#protocol/names';
 import type { StoreMessage } from '#protocol/reports/report';
 import { loadPage, nextEvent } from '../panel/loadPage';
 import type { ReportSession, ReportTab } from './reportSession';
-import { limitSize, readStoredPage, type SubjectFormat } from './storedPage';
+import { limitSize, pageKey, readStoredPage, type SubjectFormat } from './storedPage';
 
 interface OpenPage<Report> {
   readonly panel: WebviewPanel;
@@ -46,8 +45,7 @@ export class ReportPages<Subject, Report> {
     report?: Report,
     readAt?: number,
   ): Promise<void> {
-    // The key is stored, and an id may hold pasted text.
-    const key = createHash('sha256').update(id).digest('hex');
+    const key = pageKey(id);
     const open = this.pages.get(key);
     const { panel, session } = open ?? this.attach(key, subject);
 

@@ -1,10 +1,13 @@
 /** The extension's side of a report page: runs its work, and keeps its report and status. */
 import { CancellationTokenSource, type CancellationToken } from 'vscode';
+import { plainText } from '#common/text/escape';
+import type { SourceId } from '#protocol/connections/sources';
 import { settingIn } from '#protocol/names';
 import { ReportAction, type ReportMessage, type ReportStatus } from '#protocol/reports/report';
 import { fits } from '#protocol/messages/schema';
 import { openSetting } from '../common/notices';
 import { reopenSnapshot } from '../common/reopenSnapshot';
+import { ConnectionGone } from '../connections/connectionGone';
 import { failureOfRequest } from '../lsp/failure';
 import type { StoredReading, StoredPage } from './storedPage';
 
@@ -27,6 +30,8 @@ export abstract class ReportSession<Report> {
   private status: ReportStatus = { kind: 'status', state: 'idle', text: '' };
   private latest: CancellationTokenSource | undefined;
   private isDisposed = false;
+  /** The source that the button for a connection that is gone names. */
+  private offered: SourceId | undefined;
 
   constructor(
     public title: string,
@@ -37,6 +42,14 @@ export abstract class ReportSession<Report> {
 
   /** Handles the page's own actions. The message is not checked yet. A failure appears on the page. */
   protected abstract act(message: unknown): Promise<void>;
+
+  /** For a page whose connection is gone: reads this source instead, or asks for one. */
+  protected readOther?(source: SourceId | undefined): Promise<void>;
+
+  /** Whether this kind of page can be about the source. */
+  protected canRead(_source: SourceId): boolean {
+    return true;
+  }
 
   async receive(message: unknown): Promise<void> {
     if (!fits(ReportAction, message)) {
@@ -58,6 +71,8 @@ export abstract class ReportSession<Report> {
       case 'reopenSnapshot':
         if (this.status.replacedSnapshot) await reopenSnapshot(this.status.replacedSnapshot);
         return this.refresh();
+      case 'readOther':
+        return this.readOther?.(this.offered).catch((error: unknown) => this.showFailure(error));
     }
   }
 
@@ -156,7 +171,17 @@ export abstract class ReportSession<Report> {
 
   private setFailure(error: unknown): void {
     const { code, sentence, replacedSnapshot } = failureOfRequest(error);
-    this.setStatus(code === 'cancelled' ? 'idle' : 'failed', sentence, replacedSnapshot);
+    this.setStatus(code === 'cancelled' ? 'idle' : 'failed', sentence, {
+      ...(replacedSnapshot && { replacedSnapshot }),
+      ...(error instanceof ConnectionGone && { readOther: this.offerOther(error) }),
+    });
+  }
+
+  /** Notes which connection to read in place of the one that is gone. Returns the button's label. */
+  private offerOther({ open }: ConnectionGone): string {
+    const offer = open && this.canRead(open.source) ? open : undefined;
+    this.offered = offer?.source;
+    return offer ? `Read ${plainText(offer.name)}` : 'Read another connection…';
   }
 
   private setNewReport(report: Report | null, readAt = Date.now()): void {
@@ -172,14 +197,18 @@ export abstract class ReportSession<Report> {
     this.post({ kind: 'report', title: this.title, report, ...time });
   }
 
-  private setStatus(state: ReportStatus['state'], text: string, replacedSnapshot?: string): void {
+  private setStatus(
+    state: ReportStatus['state'],
+    text: string,
+    buttons: Pick<ReportStatus, 'replacedSnapshot' | 'readOther'> = {},
+  ): void {
     const { outdatedBy } = this;
     this.status = {
       kind: 'status',
       state,
       text,
       ...(outdatedBy && { outdatedBy }),
-      ...(replacedSnapshot && { replacedSnapshot }),
+      ...buttons,
     };
     this.post(this.status);
   }

@@ -1,4 +1,5 @@
 /** What VS Code keeps of a report page while its tab is open, to bring it back after a reload. */
+import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import {
   anObject,
@@ -8,7 +9,8 @@ import {
   whole,
   type TypeOf,
 } from '#protocol/messages/schema';
-import type { SourceId } from '#protocol/connections/sources';
+import { withAddress, type SourceId } from '#protocol/connections/sources';
+import type { Connections } from '../connections/connections';
 
 /** Maximum length of the stored JSON. */
 export const MAX_STORED_LENGTH = 1_000_000;
@@ -41,6 +43,8 @@ export interface SubjectFormat<Subject> {
   write?(subject: Subject): unknown;
   /** Undefined if the page cannot come back. */
   read(stored: unknown, hasReport: boolean): Subject | undefined;
+  /** The id that `show` gives this subject's page, if an earlier version gave it another. */
+  id?(subject: Subject): string;
 }
 
 export function formatOf<S extends Parameters<typeof valueIfValid>[0]>(
@@ -52,16 +56,28 @@ export function formatOf<S extends Parameters<typeof valueIfValid>[0]>(
 /** Extends the format of a page that is about a source to the pages of earlier versions. */
 export function sourceFormat<Subject extends SourceId>(
   format: SubjectFormat<Subject>,
+  connections: Pick<Connections, 'all' | 'formerNames'>,
 ): SubjectFormat<Subject> {
   const read = (stored: unknown, hasReport: boolean): Subject | undefined => {
-    // They stored only the name for a diagnosis, and no `namedAt` for any page.
+    // They stored only the name for a diagnosis, and no address for any page.
     const source = typeof stored === 'string' ? { kind: 'etcd', id: stored } : stored;
     const subject = format.read(source, hasReport);
-    return subject?.kind === 'etcd' ? { namedAt: 0, ...subject } : subject;
+    if (subject === undefined) return undefined;
+
+    // The order of the members counts for the id.
+    const { kind, id, address } = withAddress(
+      subject,
+      connections.all(),
+      connections.formerNames(),
+    );
+    return address === undefined ? subject : Object.assign({ kind, id, address }, subject);
   };
 
-  return { read };
+  return { read, id: (subject) => JSON.stringify(subject) };
 }
+
+/** The key of the page with this id. It is stored, and an id may hold pasted text. */
+export const pageKey = (id: string): string => createHash('sha256').update(id).digest('hex');
 
 /** Drops the report of a page that is too large. Null if the rest is still too large. */
 export function limitSize(page: StoredPage): StoredPage | null {
@@ -84,7 +100,9 @@ export function readStoredPage<Subject>(
   const reading = page.version === version ? page.reading : undefined;
   try {
     const subject = format.read(JSON.parse(page.subject), reading !== undefined);
-    return subject === undefined ? undefined : { ...page, subject, reading };
+    if (subject === undefined) return undefined;
+
+    return { ...page, key: format.id ? pageKey(format.id(subject)) : page.key, subject, reading };
   } catch {
     return undefined;
   }

@@ -79,6 +79,12 @@ export class UsageSession extends ReportSession<UsageReport> {
     super.dispose();
   }
 
+  protected override async readOther(source: SourceId | undefined): Promise<void> {
+    // The command takes a row of the side bar.
+    const row = this.scope && { kind: 'resource', ...this.scope };
+    await vscodeCommands.executeCommand(commands.showUsage, { ...row, source });
+  }
+
   protected async act(message: unknown): Promise<void> {
     if (fits(UsageAction, message)) {
       if (message.kind === 'countAll') return this.measure(false, true);
@@ -105,7 +111,7 @@ export class UsageSession extends ReportSession<UsageReport> {
       const usage = await this.read({ isExact, mayCountAll }, page);
       if (page.token.isCancellationRequested) return;
 
-      // The connection may have been renamed since the page opened.
+      // A context may have been renamed since the page opened.
       this.title = titleOf(this.scope, this.setup.connections.nameOf(this.source));
       this.forgetRows(isExact);
       page.show(usage);

@@ -33,6 +33,8 @@ export type AccessVariables = Readonly<Record<string, string | null>>;
 
 export const ConnectParams = record({
   connection: ConnectionSetting,
+  /** For the `SourceId` of the open connection. */
+  address: v.exactOptional(text()),
   password: v.exactOptional(text()),
   passphrase: v.exactOptional(text()),
 });

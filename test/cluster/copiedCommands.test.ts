@@ -82,7 +82,7 @@ async function openPanel(client: Client, status: ConnectionStatus) {
   const copied: string[] = [];
   const nothingKept = {
     connections: [],
-    renames: [],
+    formerNames: [],
     history: [],
     watchCaches: [],
     columnChoices: {},

@@ -11,8 +11,8 @@ import {
 } from 'vscode-jsonrpc/node';
 import manifest from '../../package.json';
 import { isConnectedContext } from '#client/commands/contextKeys';
+import { hashAddress } from '#client/connections/address';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
-import { FormerNames } from '#client/connections/formerNames';
 import { KubeContexts, type KubeContextsSetup } from '#client/connections/kubeContexts';
 import { Secrets } from '#client/connections/secrets';
 import { SnapshotFiles } from '#client/connections/snapshots';
@@ -241,17 +241,22 @@ describe('data stored by a released version', () => {
     expect(new History(memory).entries()).toEqual(laterHistory);
   });
 
-  function sourceNames(state: object): string[] {
+  function connectionsWith(state: object): Connections {
     const { settings } = checkSettings((name) =>
       name === 'connections' ? savedSettings['etcdList.connections'] : undefined,
     );
     const parts = {
       memory: remembered(state),
       settings: { read: () => settings },
+      expand: (connection: unknown) => connection,
     };
-    const connections = new Connections(parts as unknown as ConnectionsSetup);
-    return connections.sources().map(({ name }) => name);
+    return new Connections(parts as unknown as ConnectionsSetup);
   }
+
+  const sourceNames = (state: object): string[] =>
+    connectionsWith(state)
+      .sources()
+      .map(({ name }) => name);
 
   it('reads the last used connection', () => {
     const names = ['staging', 'local', 'prod', 'vault', 'monday.db'];
@@ -276,32 +281,19 @@ describe('data stored by a released version', () => {
     expect(files.params(snapshot.path)).toEqual(snapshot);
   });
 
-  it('reads the former name of a renamed connection', () => {
-    const memory = remembered({ 'etcdList.formerNames': [['stage', 'staging']] });
-    const source = new FormerNames(memory, () => []).resolve({
-      kind: 'etcd',
-      id: 'stage',
-    });
-    expect(source.id).toBe('staging');
+  it('reads the names of renames, with and without their time', () => {
+    const renames = [
+      ['stage', 'staging'],
+      ['dev', 'dev (removed)', 2000],
+    ];
+    const names = connectionsWith({ 'etcdList.formerNames': renames }).formerNames();
+    expect(names).toEqual(['stage', 'staging', 'dev', 'dev (removed)']);
   });
 
-  it.each([
-    ['before', 1000, 'staging'],
-    ['after', 3000, 'stage'],
-  ])('reads the time of a rename, for a source that was kept %s it', (_, namedAt, id) => {
-    const memory = remembered({ 'etcdList.formerNames': [['stage', 'staging', 2000]] });
-    const kept = sourceFormat(formatOf(SourceId)).read(
-      { kind: 'etcd', id: 'stage', namedAt },
-      false,
+  it('computes the address that pages and past runs store', () => {
+    expect(hashAddress({ name: 'staging', endpoints: ['10.0.0.2:2379', '10.0.0.1:2379'] })).toBe(
+      '4ee170c79723264ae6ed335b0a15892e0c2543a663749788c94066dfb97e4df2',
     );
-    expect(new FormerNames(memory, () => []).resolve(kept!)).toEqual({ kind: 'etcd', id });
-  });
-
-  it('reads the names that were seen, and finds a rename since then by the address', () => {
-    const address = 'ebf2cd7dcaeb61b71440a6c51e5baca33c9481f36ea2c9940522eb03849707eb';
-    const memory = remembered({ 'etcdList.seenNames': [['stage', address]] });
-    const renamed = { name: 'staging', endpoints: ['10.0.0.2:2379', '10.0.0.1:2379'] };
-    expect([...new FormerNames(memory, () => [renamed]).follow()]).toEqual([['stage', 'staging']]);
   });
 
   it('reads that a run failed on a replaced snapshot', () => {
@@ -311,12 +303,26 @@ describe('data stored by a released version', () => {
     expect(pastRun(loaded!).failure).toEqual(failure);
   });
 
+  const prod = connectionsWith({})
+    .all()
+    .find(({ name }) => name === 'prod')?.source;
+
   it.each([
-    ['"prod"', { kind: 'etcd', id: 'prod', namedAt: 0 }],
-    ['{"kind":"etcd","id":"prod"}', { kind: 'etcd', id: 'prod', namedAt: 0 }],
-    ['{"kind":"context","id":"shop"}', { kind: 'context', id: 'shop' }],
+    ['"prod"', prod],
+    ['{"kind":"etcd","id":"prod"}', prod],
+    ['{"kind":"etcd","id":"prod","namedAt":2000}', prod],
+    ['{"kind":"etcd","id":"prod","address":"a1"}', { ...prod, address: 'a1' }],
+    [
+      '{"kind":"etcd","id":"staging","namedAt":0}',
+      { kind: 'etcd', id: 'staging', address: 'unknown' },
+    ],
+    ['{"kind":"etcd","id":"lab","namedAt":0}', { kind: 'etcd', id: 'lab' }],
+    ['{"kind":"context","id":"stage"}', { kind: 'context', id: 'stage' }],
   ])('reads %s as the source of a report page', (stored, source) => {
-    expect(sourceFormat(formatOf(SourceId)).read(JSON.parse(stored), false)).toEqual(source);
+    const connections = connectionsWith({ 'etcdList.formerNames': [['stage', 'staging', 2000]] });
+    const format = sourceFormat(formatOf(SourceId), connections);
+    expect(prod?.address).toHaveLength(64);
+    expect(format.read(JSON.parse(stored), false)).toEqual(source);
   });
 
   it("reads the filter and the sort order of a run's rows", () => {
@@ -744,8 +750,9 @@ describe("the state of the panel's tab", () => {
     expect(savedState(open(saved)).run?.entry).toMatchObject({ total, pages });
   });
 
-  it('of 1.9.0 restores the time of the last rename that its runs have followed', () => {
-    expect(open({ ...panelStates['1.8.0'], namedAt: 2000 })).toMatchObject({ namedAt: 2000 });
+  it('of 1.9.0 restores the last and the pinned run, although it has the time of a rename', () => {
+    const before = panelStates['1.8.0'];
+    expect(savedState(open({ ...before, namedAt: 2000 }))).toEqual(before);
   });
 
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {

@@ -179,7 +179,7 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       await treeRow(code, /^guarded/).waitFor({ state: 'hidden' });
     });
 
-    it('keeps its page working after it is renamed', async () => {
+    it('says on its page that it was renamed, and offers the open connection', async () => {
       const code = workbench();
       await treeRow(code, /^kubeadm/).click();
       await code.statusBarItem(/^etcd kubeadm · RangeStream ✓$/).waitFor();
@@ -190,8 +190,11 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       await code.answer('control');
       await code.statusBarItem(/^etcd control · RangeStream ✓$/).waitFor();
       await page.getByRole('button', { name: /Refresh|again/ }).click();
-      await page.getByText('control works: no check failed.').waitFor();
+      await page.getByText('The connection "kubeadm" was renamed, changed or removed.').waitFor();
       await code.screenshot('a page of a renamed connection');
+      await page.getByRole('button', { name: 'Read control' }).press('Enter');
+      const next = await code.panelFrame('Diagnosis: control');
+      await next.getByText('control works: no check failed.').waitFor();
     });
 
     it('is removed in the view', async () => {

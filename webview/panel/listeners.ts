@@ -42,7 +42,6 @@ export function listeners(
       controller().explainer.again();
     },
     connections: (connections) => store.dispatch({ type: 'connections', connections }),
-    renames: (renames) => store.dispatch({ type: 'renames', renames }),
     serverGone: ({ recovered, failure }) =>
       store.dispatch({ type: 'server', recovered, ...(failure && { failure }) }),
     trusted: (trusted) => store.dispatch({ type: 'trusted', trusted }),

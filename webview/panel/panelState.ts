@@ -43,8 +43,6 @@ export interface PanelState {
   readonly trusted: boolean;
   readonly status: ConnectionStatus;
   readonly connections: readonly SourceChoice[];
-  /** The time of the last rename that the runs and `intended` have followed. */
-  readonly namedAt: number;
   /** Set while the query is meant for a source that is not the open one. It does not run then. */
   readonly intended: IntendedSource | null;
   readonly history: readonly HistoryEntry[];

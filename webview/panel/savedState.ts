@@ -3,7 +3,6 @@ import * as v from 'valibot';
 import { queryMembers } from '#protocol/model';
 import {
   flag,
-  number,
   oneOf,
   record,
   recordOr,
@@ -27,7 +26,6 @@ const SavedState = record({
   run: v.fallback(v.optional(SavedRun), undefined),
   pinned: v.fallback(v.optional(SavedRun), undefined),
   isPinAutomatic: v.fallback(v.optional(flag), undefined),
-  namedAt: v.fallback(v.optional(number), undefined),
 });
 export type SavedState = TypeOf<typeof SavedState>;
 
@@ -40,7 +38,7 @@ export function readSaved(api: VsCodeApi): SavedState | undefined {
 export const maxSavedText = 100_000;
 
 export function savedState(state: PanelState): SavedState {
-  const { query, tab, token, detailsOpen: details, isPinAutomatic, namedAt } = state;
+  const { query, tab, token, detailsOpen: details, isPinAutomatic } = state;
   const origin = token.origin && { tokenOrigin: token.origin };
   const runs = {
     run: savedRun(state.run, state.view),
@@ -54,7 +52,6 @@ export function savedState(state: PanelState): SavedState {
     details,
     ...runs,
     isPinAutomatic,
-    namedAt,
   };
 }
 

@@ -30,11 +30,11 @@ import {
   type Continuation,
   type Run,
 } from './run/run';
-import { afterRename, followRenames } from './run/afterRename';
+import { afterRename, withAddresses } from './run/afterRename';
 import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
 import { restoredRuns, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
-import { intendedByEntry, isOpen, type IntendedSource } from './query/sourceChoices';
+import { intendedByEntry, isGone, isOpen, type IntendedSource } from './query/sourceChoices';
 import { nothingExplained, reduceExplain, type ExplainMessage } from './explain/explainState';
 import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from './tokens/tokenState';
 import type { KeptScreen, PanelState } from './panelState';
@@ -44,7 +44,6 @@ export type Message =
   | { readonly type: 'started'; readonly start: PanelStart }
   | { readonly type: 'status'; readonly status: ConnectionStatus }
   | { readonly type: 'connections'; readonly connections: readonly SourceChoice[] }
-  | { readonly type: 'renames'; readonly renames: PanelStart['renames'] }
   | { readonly type: 'intended'; readonly intended: IntendedSource | null }
   | { readonly type: 'history'; readonly history: readonly HistoryEntry[] }
   | { readonly type: 'trusted'; readonly trusted: boolean }
@@ -97,7 +96,6 @@ export function initialState(saved?: SavedState): PanelState {
     trusted: true,
     status: { state: 'disconnected' },
     connections: [],
-    namedAt: saved?.namedAt ?? 0,
     // After a reload nothing is connected, so offer the source of the restored run.
     intended: saved?.run ? { ...intendedByEntry(saved.run.entry, []), isShown: true } : null,
     history: [],
@@ -146,7 +144,6 @@ type HostMessage = Extract<
       | 'started'
       | 'status'
       | 'connections'
-      | 'renames'
       | 'history'
       | 'trusted'
       | 'resources'
@@ -234,8 +231,6 @@ function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMe
       return afterStatus(state, message.status);
     case 'connections':
       return { ...state, ...withConnection(state, { ...state, ...message }) };
-    case 'renames':
-      return followRenames(state, message.renames);
     case 'columnChoice':
       return { ...state, columnChoices: withChoice(state.columnChoices, message) };
     case 'counting':
@@ -277,8 +272,8 @@ const interrupted: Failure = {
 };
 
 function afterStart(restored: PanelState, given: PanelStart): PanelState {
-  const { interrupted: isCut, keptQuery, renames, ...start } = given;
-  const state = followRenames(restored, renames);
+  const { interrupted: isCut, keptQuery, formerNames: _, ...start } = given;
+  const state = withAddresses(restored, given);
   const query = queryAtStart(state.query, keptQuery, start.status);
   const trouble = isCut ? interrupted : null;
   const intended = afterChoice(state.intended, start.status);
@@ -321,13 +316,11 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
   }
 }
 
-/** Without a connection, Run is disabled, so the banner must offer the run's source at once. */
-function intendedByPast(
-  { connections, status }: PanelState,
-  entry: HistoryEntry,
-): IntendedSource | null {
-  const isShown = status.state === 'disconnected';
-  return unmet({ ...intendedByEntry(entry, connections), isShown }, status);
+/** Asks at once if Run is disabled for lack of a connection, or the run's own connection is gone. */
+function intendedByPast(state: PanelState, entry: HistoryEntry): IntendedSource | null {
+  const intended = intendedByEntry(entry, state.connections);
+  const isShown = state.status.state === 'disconnected' || isGone(intended.source, state);
+  return unmet({ ...intended, isShown }, state.status);
 }
 
 /** Shows the screen that a link left. Its watch is off until it has started again. */

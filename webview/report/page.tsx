@@ -142,6 +142,9 @@ export function Frame(props: FrameProps): VNode {
         {status.replacedSnapshot !== undefined && (
           <button onClick={() => send({ kind: 'reopenSnapshot' })}>{REOPEN_SNAPSHOT}</button>
         )}
+        {status.readOther !== undefined && (
+          <button onClick={() => send({ kind: 'readOther' })}>{status.readOther}</button>
+        )}
         <>{buttons}</>
         {label !== undefined && (
           <button

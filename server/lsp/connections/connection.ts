@@ -83,7 +83,7 @@ async function withProgress<T>(
 
 function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
   return async (signal, onChange) => {
-    const { connection: access } = params;
+    const { connection: access, address } = params;
     const { root = DEFAULT_ROOT, tls } = access;
     const config = await readerConfig(params, deps.readFile, signal);
     const encryption = await loadEncryptionFile(access, deps.readFile, signal);
@@ -95,7 +95,7 @@ function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
     const open = (name: string, changed: () => void, replaced?: Replacement): EtcdConnection => {
       const opened: EtcdConnection = new EtcdConnection({
         name,
-        id: { kind: 'etcd', id: name },
+        id: { kind: 'etcd', id: name, ...(address !== undefined && { address }) },
         source: openEtcd(),
         access,
         clock: deps.clock,

@@ -1,7 +1,7 @@
 /** What the language server can connect to, and what each kind of source cannot do. */
 import * as v from 'valibot';
 import { ContextName, KubeconfigPath } from './contexts';
-import { flag, number, oneOf, record, text, type TypeOf } from '../messages/schema';
+import { flag, oneOf, record, text, type TypeOf } from '../messages/schema';
 
 /** Names a source, to tell it from others and to open it again. */
 export const SourceId = record({
@@ -9,13 +9,36 @@ export const SourceId = record({
   /** The name in `etcdList.connections`, `demo`, the snapshot's path, or the kubeconfig's context. */
   id: text(),
   kubeconfig: KubeconfigPath,
-  /** For an etcd that a page or a past run keeps: only renames after this time concern it. */
-  namedAt: v.exactOptional(number),
+  /** For a saved etcd, a hash of its endpoints and root. Earlier releases stored none. */
+  address: v.exactOptional(text()),
 });
 export type SourceId = TypeOf<typeof SourceId>;
 
-export const sameSource = (a: SourceId, b: SourceId): boolean =>
-  a.kind === b.kind && a.id === b.id && a.kubeconfig === b.kubeconfig;
+/** A source without an address, as in a keybinding's `{ name }`, goes by its name alone. */
+export function sameSource(a: SourceId, b: SourceId): boolean {
+  const hasAddresses = a.address !== undefined && b.address !== undefined;
+  if (hasAddresses && a.address !== b.address) return false;
+
+  return a.kind === b.kind && a.id === b.id && a.kubeconfig === b.kubeconfig;
+}
+
+/** What we know of a saved etcd when no connection has its name and address. */
+export const GONE = 'was renamed, changed or removed';
+
+/**
+ * Gives a saved etcd that has no address that of the connection of its name. If the name is one of
+ * `formerNames`, it may have meant another etcd, and gets an address that no connection has.
+ */
+export function withAddress(
+  source: SourceId,
+  known: readonly { readonly source: SourceId }[],
+  formerNames: readonly string[] = [],
+): SourceId {
+  if (source.kind !== 'etcd' || source.address !== undefined) return source;
+  if (formerNames.includes(source.id)) return { ...source, address: 'unknown' };
+
+  return known.find((each) => sameSource(each.source, source))?.source ?? source;
+}
 
 export const contextSource = (id: string, kubeconfig?: string): SourceId => ({
   kind: 'context',

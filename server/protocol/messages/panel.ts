@@ -35,7 +35,6 @@ import type {
   ListRow,
 } from '../model';
 import type { Command } from '../names';
-import type { Renames } from '../connections/renames';
 import type { SourceId } from '../connections/sources';
 import type { ConnectionStatus } from '../connections/status';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts, TokenToInspect } from './token';
@@ -60,7 +59,8 @@ export interface PanelStart {
   readonly status: ConnectionStatus;
   /** Every source but the demo, the one used last first, and then the current context. */
   readonly connections: readonly SourceChoice[];
-  readonly renames: Renames;
+  /** The names that earlier releases saw renamed or removed. See `withAddress`. */
+  readonly formerNames: readonly string[];
   readonly history: readonly HistoryEntry[];
   readonly trusted: boolean;
   /** A list was still running when the previous page closed, and was stopped. */
@@ -223,8 +223,6 @@ export interface PanelNotifications {
   explainQuery: QueryToExplain;
   /** The sources, after they changed. */
   connections: readonly SourceChoice[];
-  /** All renames of saved etcds. It comes before the status that has a new name. */
-  renames: Renames;
   /** The language server ended; `recovered` is true once it runs again. */
   serverGone: { readonly recovered: boolean; readonly failure?: Failure };
   trusted: boolean;

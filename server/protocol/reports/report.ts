@@ -113,6 +113,8 @@ export interface ReportStatus {
   readonly outdatedBy?: 'reload' | 'failure';
   /** From the failure that `text` states. */
   readonly replacedSnapshot?: string;
+  /** If the page's connection is gone: the label of the button that reads another one. */
+  readonly readOther?: string;
 }
 
 /** Extension to page: the state that VS Code returns to the extension after a reload. */
@@ -123,6 +125,6 @@ export interface StoreMessage {
 
 /** Page to extension. Each page may add actions of its own. */
 export const ReportAction = record({
-  kind: oneOf(['ready', 'refresh', 'cancel', 'openSetting', 'reopenSnapshot']),
+  kind: oneOf(['ready', 'refresh', 'cancel', 'openSetting', 'reopenSnapshot', 'readOther']),
 });
 export type ReportAction = TypeOf<typeof ReportAction>;

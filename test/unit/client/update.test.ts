@@ -68,13 +68,18 @@ describe.each([
     expect(await connections.detailsOf(source)).toMatchObject({ password: 'correct horse' });
   });
 
-  it('has the last query and the history, whose first run follows the rename', () => {
+  it('has the last query and the history, whose runs on the renamed etcd ask where to run again', () => {
     expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
 
-    const entries = new History(memory, connections.formerNames).entries();
+    const entries = new History(memory, connections).entries();
     const runs = workspaceState['etcdList.history'];
-    const renamed = { ...runs.at(-1), connection: etcd.name, source: { ...source, namedAt: 0 } };
-    expect(entries).toEqual([...runs.slice(0, -1), renamed]);
+    expect(entries).toMatchObject(runs);
+    expect(entries.map(({ source }) => [source?.id, connections.isGone(source!)])).toEqual([
+      ['prod', false],
+      ['prod', false],
+      ['guarded', true],
+      ['lab', true],
+    ]);
     expect(entries.map((entry) => planText(pastRun(entry)))).toEqual([
       LAST_PLAN,
       'keys unknown → 12 Pods · 1.5 kB · 8.3 ms',
@@ -93,6 +98,6 @@ describe.each([
     expect(planText(state.run!)).toBe(LAST_PLAN);
     expect(state.view).toEqual(before.run.entry.view);
     expect(figureTexts(state.pinned!)).toEqual(['4 requests', '12 keys', '2.0 kB']);
-    expect(savedState(state)).toEqual({ ...before, namedAt: 0 });
+    expect(savedState(state)).toEqual(before);
   });
 });

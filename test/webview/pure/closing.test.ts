@@ -44,7 +44,6 @@ const listeners = {
   runQuery: ignore,
   showPast: ignore,
   connections: ignore,
-  renames: ignore,
   serverGone: ignore,
   trusted: ignore,
   watchCaches: ignore,

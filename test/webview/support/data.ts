@@ -66,7 +66,7 @@ export const etcdChoice = (name: string): SourceChoice => ({
 export const start = (status: ConnectionStatus = connected()): PanelStart => ({
   status,
   connections: [etcdChoice('prod'), etcdChoice('staging')],
-  renames: [],
+  formerNames: [],
   history: [],
   trusted: true,
   interrupted: false,

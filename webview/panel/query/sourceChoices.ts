@@ -2,13 +2,29 @@
 import { cellText } from '#common/text/escape';
 import type { HistoryEntry } from '#protocol/model';
 import type { SourceChoice } from '#protocol/messages/panel';
-import { sameSource, type SourceId } from '#protocol/connections/sources';
+import { GONE, sameSource, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 
 export const DEMO_CHOICE: SourceId = { kind: 'demo', id: 'demo' };
 
 export const isOpen = (source: SourceId, status: ConnectionStatus): boolean =>
   status.state === 'connected' && sameSource(source, status.source);
+
+/** What the panel knows of the sources. */
+interface Sources {
+  readonly ready: boolean;
+  readonly trusted: boolean;
+  readonly status: ConnectionStatus;
+  readonly connections: readonly SourceChoice[];
+}
+
+/** Whether no saved etcd has this name and address any more. */
+export function isGone(source: SourceId, { ready, trusted, connections }: Sources): boolean {
+  // An untrusted workspace's connections are hidden.
+  if (source.kind !== 'etcd' || !ready || !trusted) return false;
+
+  return !connections.some((choice) => sameSource(choice.source, source));
+}
 
 /** The sources to offer: the first few of each kind, so that 50 contexts hide no snapshot, and always the open one. */
 export function firstChoices(
@@ -57,11 +73,11 @@ export function sourceText({ kind }: SourceId, name: string): string {
   return kind === 'demo' ? 'the demo cluster' : `the ${kind} "${cellText(name)}"`;
 }
 
-export function intendedText(
-  { source, name, by }: IntendedSource,
-  status: ConnectionStatus,
-): string {
+export function intendedText({ source, name, by }: IntendedSource, sources: Sources): string {
+  const { status } = sources;
   const subject = by === 'paste' ? 'The pasted command is for' : 'This query last ran on';
+  if (isGone(source, sources)) return `${subject} ${sourceText(source, name)}, which ${GONE}.`;
+
   const open =
     status.state === 'connected'
       ? `, but you are connected to ${sourceText(status.source, status.name)}`

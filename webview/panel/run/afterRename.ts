@@ -1,31 +1,18 @@
-/** Keeps the runs on their source when that gets another name. */
-import { presentName, type Renames } from '#protocol/connections/renames';
-import { sameSource, type SourceId } from '#protocol/connections/sources';
+/** Keeps the runs on their source: after an update of the extension, and when the open one is renamed. */
+import { sameSource, withAddress } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
+import type { PanelStart } from '#protocol/messages/panel';
 import type { PanelState } from '../panelState';
 import { clusterKey, isOfOtherSource, type Run } from './run';
 
-/** Gives each saved etcd its present name. Another etcd may have taken the former one, also before a reload. */
-export function followRenames(state: PanelState, renames: Renames): PanelState {
-  const { intended, namedAt } = state;
-  const follow = (source: SourceId | null | undefined): SourceId | undefined => {
-    if (source?.kind !== 'etcd') return undefined;
-
-    const id = presentName(renames, source.id, namedAt);
-    return id === source.id ? undefined : { kind: 'etcd', id };
-  };
-
-  const renamed = (run: Run): Run => {
-    const source = follow(run.source);
-    return source ? { ...run, source, connection: source.id } : run;
-  };
-
-  const source = follow(intended?.source);
-  return {
-    ...mapRuns(state, renamed),
-    intended: intended && source ? { ...intended, source, name: source.id } : intended,
-    namedAt: renames.at(-1)?.[2] ?? namedAt,
-  };
+/** Adds the address to each saved etcd that an earlier release stored without one. */
+export function withAddresses(
+  state: PanelState,
+  { connections, formerNames }: PanelStart,
+): PanelState {
+  const complete = <T extends Pick<Run, 'source'>>(kept: T): T =>
+    kept.source ? { ...kept, source: withAddress(kept.source, connections, formerNames) } : kept;
+  return { ...mapRuns(state, complete), intended: state.intended && complete(state.intended) };
 }
 
 /** Gives the runs of the open connection its new name, so that they still count as runs of its cluster. */
@@ -35,9 +22,9 @@ export function afterRename(state: PanelState, status: ConnectionStatus): PanelS
   if (before.name === status.name && sameSource(before.source, status.source)) return state;
 
   return mapRuns(state, (run) => {
-    if (isOfOtherSource(run, status)) return run;
+    if (isOfOtherSource(run, before)) return run;
 
-    const named: Run = { ...run, connection: status.name };
+    const named: Run = { ...run, connection: status.name, source: status.source };
     return run.cluster === clusterKey(before) ? { ...named, cluster: clusterKey(status) } : named;
   });
 }

@@ -2,14 +2,14 @@ import { expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
 import { AuditSession, type Logs } from '#client/audit/auditSession';
 import { Emitter } from '#client/common/emitter';
-import { FormerNames } from '#client/connections/formerNames';
+import { ConnectionGone } from '#client/connections/connectionGone';
 import { DEMO } from '#client/connections/knownSource';
 import { refused } from '#client/lsp/failure';
 import type { EditorAccess } from '#client/queries/access';
 import type { AuditParams, AuditProgress, AuditRequestsParams } from '#protocol/reports/auditPage';
 import { sameSource, type SourceId } from '#protocol/connections/sources';
 import { window } from '#test/vscode/fake';
-import { FakeMemory, FakeServer, handle } from '../support';
+import { FakeServer, handle } from '../support';
 
 const mocks = vi.hoisted(() => ({ chooseSource: vi.fn(), saveFile: vi.fn() }));
 vi.mock('vscode', () => import('#test/vscode/fake'));
@@ -58,13 +58,8 @@ async function open(paths: Logs, connected?: SourceId) {
     }),
     'etcdList/pastedRequest': () => ({ query }),
   });
-  const etcds = [{ name: 'secure', endpoints: ['a:1'] }];
-  const formerNames = new FormerNames(new FakeMemory(), () => etcds);
-  formerNames.follow();
   const connections = {
-    formerNames,
-    isOpen: (source: SourceId) =>
-      !!state.connected && sameSource(state.connected, formerNames.resolve(source)),
+    isOpen: (source: SourceId) => !!state.connected && sameSource(state.connected, source),
     ensureOpen: vi.fn((source: SourceId) => {
       state.connected = source;
       return Promise.resolve(handle);
@@ -91,7 +86,7 @@ async function open(paths: Logs, connected?: SourceId) {
     { post: (message) => 'text' in message && statuses.push(message.text), close: vi.fn() },
   );
   await session.refresh();
-  return { session, reads, connections, panel, state, statuses, texts, etcds };
+  return { session, reads, connections, panel, state, statuses, texts };
 }
 
 it("shows its own progress, and takes no sizes from the open cluster for a user's log", async () => {
@@ -122,16 +117,25 @@ it('keeps the range and the chosen cluster, but does not connect to it again', a
 });
 
 it('takes no sizes from an etcd that has taken the name of the chosen one', async () => {
-  const { session, reads, state, connections, etcds } = await open(logs);
-  mocks.chooseSource.mockResolvedValue({ kind: 'etcd', id: 'secure' });
+  const { session, reads, state } = await open(logs);
+  mocks.chooseSource.mockResolvedValue({ kind: 'etcd', id: 'secure', address: 'a' });
   await session.receive({ kind: 'addSizes' });
-  etcds.splice(0, 1, { name: 'live', endpoints: ['a:1'] }, { name: 'secure', endpoints: ['b:1'] });
-  connections.formerNames.follow();
+  expect(reads.at(-1)?.source).toEqual(state.connected);
+  state.connected = { kind: 'etcd', id: 'secure', address: 'b' };
   await session.refresh();
   expect(reads.at(-1)?.source).toBeNull();
-  state.connected = { kind: 'etcd', id: 'live' };
-  await session.refresh();
-  expect(reads.at(-1)?.source).toEqual(state.connected);
+});
+
+it('takes the sizes of the open connection if the user chooses it for one that is gone', async () => {
+  const { session, reads, connections } = await open(logs);
+  const gone = { kind: 'etcd', id: 'secure', address: 'a' } as const;
+  mocks.chooseSource.mockResolvedValue(gone);
+  connections.ensureOpen.mockRejectedValueOnce(
+    new ConnectionGone(gone, { source: prod, name: 'prod' }),
+  );
+  await session.receive({ kind: 'addSizes' });
+  await session.receive({ kind: 'readOther' });
+  expect(reads.at(-1)?.source).toEqual(prod);
 });
 
 it('keeps the range over a reload', async () => {

@@ -27,14 +27,13 @@ function setup(names: readonly string[] = ['prod']) {
     contexts: { addFile, opened: () => [FILE] },
     requireTrust: vi.fn(),
     open: vi.fn(() => connected),
-    ensureOpen: vi.fn(),
+    ensureOpen: vi.fn((source: unknown) => ({ source })),
     isInUse: vi.fn(() => false),
     removeKubeconfig: vi.fn(),
     remove: vi.fn(),
     nameOf: () => 'prod',
     savedSecrets: vi.fn(() => ['password']),
     findSources: () => Promise.resolve([]),
-    formerNames: { keep: (source: unknown) => source },
   };
   const usage = { show: vi.fn() };
   const services = { connections, usage, status: { status: { state: 'disconnected' } } };

@@ -1,11 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
+import { hashAddress } from '#client/connections/address';
 import type { Prompts } from '#client/connections/connectionPrompts';
-import { Connections } from '#client/connections/connections';
+import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
 import { Secrets } from '#client/connections/secrets';
 import { refused } from '#client/lsp/failure';
+import { expandConnection } from '#client/settings/expand';
 import { FailureError, type Failure } from '#protocol/messages/errors';
-import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectParams } from '#protocol/model';
 import { defaultSettings, type ConnectionSetting } from '#protocol/settings';
 import { connected, FakeMemory, FakeServer } from '../support';
@@ -148,16 +149,18 @@ describe('Connections', () => {
     const { service, ask, sent } = setup(() => connected);
     expect(names(service)).toEqual(['dev', 'prod', 'tls']);
     expect(await service.open(etcd('dev'))).toEqual(connected);
-    expect(sent()).toEqual([{ connection: plain }]);
+    expect(sent()).toEqual([{ connection: plain, address: hashAddress(plain) }]);
     expect(ask).not.toHaveBeenCalled();
     await service.open(etcd('dev'));
     expect(names(service)[0]).toBe('dev');
   });
 
-  it('connects with another storage root', async () => {
+  it('connects with another storage root, and stays the same connection', async () => {
     const { service, sent } = setup(() => connected);
     await service.open(etcd('dev'), '/kubernetes.io');
-    expect(sent()).toEqual([{ connection: { ...plain, root: '/kubernetes.io' } }]);
+    expect(sent()).toEqual([
+      { connection: { ...plain, root: '/kubernetes.io' }, address: hashAddress(plain) },
+    ]);
   });
 
   it('asks for a user when etcd now requires one, and saves it only after it connects', async () => {
@@ -174,7 +177,11 @@ describe('Connections', () => {
     expect(await service.open(etcd('dev'))).toEqual(connected);
     expect(text.mock.lastCall).toEqual(['user', 'raeder', '']);
     expect(connections[0]).toEqual({ ...plain, user: 'reader' });
-    expect(sent().at(-1)).toEqual({ connection: connections[0], password: 'hunter2' });
+    expect(sent().at(-1)).toEqual({
+      connection: connections[0],
+      address: hashAddress(plain),
+      password: 'hunter2',
+    });
   });
 
   it('asks for a password once, and stores it if the user agrees', async () => {
@@ -290,7 +297,9 @@ describe('Connections', () => {
     const { service, ask, sent } = setup(() => connected, ['secret']);
     await service.open(etcd('tls'));
     expect(ask.mock.calls.map(([kind]) => kind)).toEqual(['passphrase']);
-    expect(sent()).toEqual([{ connection: withKey, passphrase: 'secret' }]);
+    expect(sent()).toEqual([
+      { connection: withKey, address: hashAddress(withKey), passphrase: 'secret' },
+    ]);
   });
 
   it('returns a failure that no secret would fix', async () => {
@@ -322,7 +331,7 @@ describe('Connections', () => {
     await service.add();
     const added = { name: 'new', endpoints: ['x:1', 'y:2'] };
     expect(connections.at(-1)).toEqual(added);
-    expect(sent()).toEqual([{ connection: added }]);
+    expect(sent()).toEqual([{ connection: added, address: hashAddress(added) }]);
   });
 
   it('saves a new connection only once it connects, and offers to correct it', async () => {
@@ -386,84 +395,82 @@ describe('Connections', () => {
     expect(lsp.asked.at(-1)?.method).toBe('etcdList/disconnect');
   });
 
-  it('keeps a renamed connection open, also for what knows its former names', async () => {
-    const { service, lsp, sent, newName, connections } = setup(() => connected, ['hunter2']);
+  it('keeps a renamed connection open, with its password, and as the one used last', async () => {
+    const { service, lsp, sent } = setup(() => connected, ['hunter2']);
+    const address = hashAddress(withUser);
     lsp.answers['etcdList/renameConnection'] = ({ name }: { name: string }) =>
-      service.noteStatus({ ...connected, name, source: etcd(name) });
-    lsp.answers['etcdList/diagnose'] = () => [];
+      service.noteStatus({ ...connected, name, source: { ...etcd(name), address } });
     await service.open(etcd('prod'));
-    service.noteStatus(connected);
-    await service.rename(etcd('prod'));
-    newName.mockResolvedValueOnce('live');
-    await service.rename(etcd('other'));
+    service.noteStatus({ ...connected, source: { ...etcd('prod'), address } });
+    await service.rename({ ...etcd('prod'), address });
 
-    expect(await service.ensureOpen(etcd('prod'))).toMatchObject({ source: etcd('live') });
-    expect([service.nameOf(etcd('other')), names(service)[0], sent().length]).toEqual([
-      'live',
-      'live',
-      1,
-    ]);
-    await service.diagnose(etcd('prod'));
+    expect(await service.ensureOpen(etcd('other'))).toMatchObject({ name: 'other' });
+    expect([names(service)[0], sent().length]).toEqual(['other', 1]);
     await service.restore();
-    expect(sent().at(-1)).toEqual({
-      connection: { ...withUser, name: 'live' },
-      password: 'hunter2',
-    });
-
-    connections.push({ name: 'prod', endpoints: ['new:1'] });
-    expect(service.isOpen(etcd('prod'))).toBe(false);
-    lsp.answers['etcdList/disconnect'] = () => ({ state: 'disconnected' });
-    await service.remove(etcd('live'));
-    connections.push({ name: 'live', endpoints: ['new:2'] });
-    await expect(service.diagnose(etcd('other'))).rejects.toThrow('"live (removed)"');
+    const connection = { ...withUser, name: 'other' };
+    expect(sent().at(-1)).toEqual({ connection, address, password: 'hunter2' });
   });
 
-  // A step is `old>new` for a rename, `-name` for a removal, `+name` for another etcd, or `page`.
+  const twoMembers = { name: 'dev', endpoints: ['a:1', 'a:2'] };
+
   it.each([
-    ['page dev>live +dev', 'live'],
-    ['page dev>x prod>dev x>prod', 'prod'],
-    ['page dev>live live>dev', 'dev'],
-    ['prod>old page dev>prod', 'prod'],
-    ['dev>live +dev page', 'dev'],
-    ['dev>live +dev page dev>new', 'new'],
-    ['page -dev +dev', 'dev (removed)'],
-    ['-dev +dev page', 'dev'],
-    ['page prod>live', 'dev'],
-  ])('finds the connection of a page after %s under %s', async (steps, expected) => {
-    const { service, newName, connections } = setup(() => connected);
-    let page: SourceId = etcd('');
-    for (const step of steps.split(' ')) {
-      const [name = '', next] = step.replace(/^[-+]/, '').split('>');
-      newName.mockResolvedValue(next);
-      if (step === 'page') page = service.formerNames.keep(etcd('dev'));
-      else if (step.startsWith('+')) connections.push({ name, endpoints: ['new:1'] });
-      else await (next ? service.rename(etcd(name)) : service.remove(etcd(name)));
-      service.noteSettings();
-    }
-    expect(service.nameOf(page)).toBe(expected);
-  });
-
-  it('renames the open connection when its name changes in settings.json', async () => {
-    const { service, lsp, connections } = setup(() => connected, ['hunter2']);
-    lsp.answers['etcdList/renameConnection'] = ({ name }: { name: string }) =>
-      service.noteStatus({ ...connected, name, source: etcd(name) });
-    await service.open(etcd('prod'));
+    ['was renamed', { name: 'live' }],
+    ['has another endpoint', { endpoints: ['a:1', 'b:2'] }],
+    ['has another root', { root: '/other' }],
+  ])('opens nothing for a page whose connection %s', async (_, change) => {
+    const { service, connections, lsp } = setup(() => connected);
+    connections[0] = twoMembers;
+    const page = service.all()[0]!.source;
+    connections[0] = { ...twoMembers, ...change };
     service.noteStatus(connected);
-    const page = service.formerNames.keep(etcd('prod'));
-    connections.splice(1, 1, { ...withUser, name: 'live' }, { name: 'prod', endpoints: ['new:1'] });
-    service.noteSettings();
-    await expect.poll(() => service.isOpen(page)).toBe(true);
-    expect(service.isOpen(etcd('prod'))).toBe(false);
+
+    expect(service.isGone(page)).toBe(true);
+    await expect(service.ensureOpen(page)).rejects.toMatchObject({
+      failure: { sentence: 'The connection "dev" was renamed, changed or removed.' },
+      open: { name: 'prod' },
+    });
+    expect(await service.detailsOf(page)).toEqual({});
+    expect(lsp.asked).toEqual([]);
   });
 
-  it('follows a rename that has no time only while no connection has the name', async () => {
-    const { service, memory } = setup(() => connected);
-    await memory.update('etcdList.formerNames', [['dev', 'prod']]);
-    service.noteSettings();
-    const page = service.formerNames.keep(etcd('dev'));
-    expect(service.nameOf(page)).toBe('dev');
-    await service.rename(etcd('dev'));
-    expect(service.nameOf(page)).toBe('other');
+  it.each([
+    ['its endpoints in another order', { endpoints: ['a:2', 'a:1'] }],
+    ['the default root written out', { root: '/registry' }],
+    ['another CA', { tls: { ca: '/ca.pem' } }],
+  ])('knows a connection with %s', (_, change) => {
+    const { service, connections } = setup(() => connected);
+    connections[0] = twoMembers;
+    const page = service.all()[0]!.source;
+    connections[0] = { ...twoMembers, ...change };
+    expect(service.isGone(page)).toBe(false);
+  });
+
+  it('goes on reading the open connection after it has left the settings', async () => {
+    const { service, connections } = setup(() => connected);
+    const { source } = service.all()[0]!;
+    service.noteStatus({ ...connected, source });
+    connections.shift();
+    expect(service.isGone(source)).toBe(false);
+    expect(await service.ensureOpen(source)).toMatchObject({ source });
+  });
+
+  it('tells connections apart by the values of their variables, and names one that is not set', async () => {
+    const env: Record<string, string> = { ETCD: 'a:1' };
+    const connections = [{ name: 'dev', endpoints: ['${env:ETCD}'] }];
+    const service = new Connections({
+      memory: new FakeMemory(),
+      settings: { read: () => ({ ...defaultSettings, connections }) },
+      expand: (each: ConnectionSetting) => expandConnection(each, { env }),
+      isTrusted: () => false,
+    } as unknown as ConnectionsSetup);
+    const page = service.all()[0]!.source;
+    env['ETCD'] = 'b:1';
+    expect(service.isGone(page)).toBe(true);
+    delete env['ETCD'];
+    expect(service.isGone(page)).toBe(false);
+    await expect(service.detailsOf(page)).rejects.toThrow(
+      'ETCD in etcdList.connections is not set',
+    );
   });
 
   it.each([
@@ -695,7 +702,11 @@ describe('Connections', () => {
     importSource.mockResolvedValueOnce({ kind: 'etcdctl', command: 'etcdctl' });
     await service.import();
     expect(connections.at(-1)).toEqual({ ...connection, name: 'new' });
-    expect(sent().at(-1)).toEqual({ connection: { ...connection, name: 'new' }, password: 'pw' });
+    expect(sent().at(-1)).toEqual({
+      address: hashAddress(connection),
+      connection: { ...connection, name: 'new' },
+      password: 'pw',
+    });
     expect(ask).not.toHaveBeenCalled();
     await expect(service.import()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
   });
@@ -765,8 +776,8 @@ describe('Connections', () => {
     await service.open(etcd('prod'));
     await service.restore();
     expect(sent()).toEqual([
-      { connection: withUser, password: 'hunter2' },
-      { connection: withUser, password: 'hunter2' },
+      { connection: withUser, address: hashAddress(withUser), password: 'hunter2' },
+      { connection: withUser, address: hashAddress(withUser), password: 'hunter2' },
     ]);
     lsp.answers['etcdList/disconnect'] = () => ({ state: 'disconnected' });
     await service.disconnect();

@@ -368,7 +368,7 @@ describe('any source', () => {
     const { connections, ids } = setup({ contexts: ['prod'] });
     await connections.open(context);
     expect(ids()).toEqual(['context prod', 'etcd prod']);
-    expect(connections.all().map(({ source }) => source)).toEqual([etcd, context]);
+    expect(connections.all().map(({ source }) => source)).toMatchObject([etcd, context]);
   });
 
   it('is switched without a question if nothing runs', async () => {

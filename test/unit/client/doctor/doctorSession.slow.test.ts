@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { ConnectionGone } from '#client/connections/connectionGone';
 import type { Connections } from '#client/connections/connections';
 import { DoctorSession } from '#client/doctor/doctorSession';
 import { cancelledFailure } from '#client/lsp/failure';
@@ -12,7 +13,7 @@ function setup(diagnose: Connections['diagnose']) {
     post,
     session: new DoctorSession(
       { kind: 'etcd', id: 'prod' },
-      { diagnose, nameOf: ({ id }) => id },
+      { diagnose },
       { post, close: vi.fn() },
     ),
   };
@@ -36,6 +37,24 @@ it('does not show a dismissed password prompt as an error', async () => {
   await session.refresh();
   expect(post).toHaveBeenLastCalledWith({ kind: 'status', state: 'idle', text });
 });
+
+it.each([
+  ['etcd', 'Read live', { kind: 'etcd', id: 'live' }],
+  ['context', 'Read another connection…', undefined],
+] as const)(
+  'offers another etcd if its own is gone, and this kind is open: %s',
+  async (kind, readOther, source) => {
+    const open = { source: { kind, id: 'live' }, name: 'live' };
+    const gone = new ConnectionGone({ kind: 'etcd', id: 'prod', address: 'a' }, open);
+    const { session, post } = setup(() => Promise.reject(gone));
+    await session.refresh();
+    expect(post.mock.lastCall).toMatchObject([{ state: 'failed', readOther }]);
+    await session.receive({ kind: 'readOther' });
+    expect(commands.executeCommand.mock.calls).toEqual([
+      ['etcdList.diagnoseConnection', { source }],
+    ]);
+  },
+);
 
 it('edits its own connection, and ignores unknown messages', async () => {
   const { session } = setup(() => Promise.resolve([]));

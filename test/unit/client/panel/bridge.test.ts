@@ -71,7 +71,7 @@ describe('Bridge', () => {
       status: { state: 'disconnected' },
       trusted: true,
       connections: [prod],
-      renames: [],
+      formerNames: [],
       history: [],
       interrupted: false,
       watchCaches: [],
@@ -398,18 +398,6 @@ it("stores a list's filter and sort with its entry, but no filter with a credent
   expect(history.entries()).toMatchObject([{ view: { filter: 'web', sort } }]);
   await ask('keepView', { listId: 'a', view: { filter: 'https://me:s3cret@host', sort } });
   expect(history.entries()).toMatchObject([{ view: { filter: '', sort } }]);
-});
-
-it('sends the page the runs of a renamed etcd under its new name', async () => {
-  const { common, history, named } = await setup(new FakeServer({}));
-  const source = { kind: 'etcd', id: 'old' } as const;
-  await history.add({ at: 1, connection: 'old', source, query, requests: [], total });
-  await common.memory.update('etcdList.formerNames', [['old', 'prod', 2]]);
-  common.connections.noteSettings();
-  await expect
-    .poll(() => named('history').at(-1))
-    .toMatchObject([{ connection: 'prod', source: { kind: 'etcd', id: 'prod' } }]);
-  expect(named('renames').at(-1)).toEqual([['old', 'prod', 2]]);
 });
 
 it('sends the page the whole list that it is to repeat', async () => {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { FormerNames } from '#client/connections/formerNames';
 import { bounded, History, maxRuns, maxSize } from '#client/panel/history';
 import { maxRequests } from '#protocol/messages/keptRequests';
 import type { HistoryEntry, RequestEntry } from '#protocol/model';
@@ -129,21 +128,37 @@ describe('bounded', () => {
   });
 });
 
-it('keeps the runs of a renamed etcd apart from those of the etcd that took its name', async () => {
-  const memory = new FakeMemory();
-  await memory.update('etcdList.formerNames', [
-    ['live', 'old', 20],
-    ['prod', 'live', 30],
-  ]);
-  const history = new History(memory, new FormerNames(memory, () => []));
-  const source = { kind: 'etcd', id: 'prod' } as const;
-  await history.add({ ...entry(10), source });
-  await history.add({ ...entry(11), source: { kind: 'context', id: 'prod' } });
-  await history.add({ ...entry(40), source });
-  expect(history.entries()).toMatchObject([
-    { connection: 'prod', source },
-    { connection: 'prod', source: { kind: 'context', id: 'prod' } },
-    { connection: 'live', source: { id: 'live' } },
-  ]);
-  expect(history.entries()[0]?.source).toEqual(source);
+describe('the runs on a saved etcd', () => {
+  const byName = { kind: 'etcd', id: 'prod' } as const;
+  const at = (address: string) => ({ ...byName, address });
+
+  function setup(formerNames: string[] = []) {
+    const saved = { source: at('a'), name: 'prod', detail: '' };
+    const connections = { all: () => [saved], formerNames: () => formerNames };
+    return { saved, history: new History(new FakeMemory(), connections) };
+  }
+
+  it('stay apart from those on another address of that name', async () => {
+    const { history } = setup();
+    for (const address of ['a', 'b', 'a']) await history.add({ ...entry(1), source: at(address) });
+    expect(history.withoutRepeats().map(({ source }) => source)).toEqual([at('a'), at('b')]);
+  });
+
+  it.each([{ source: byName }, {}])(
+    'get the address of their name, and keep it, if stored as %j',
+    async (stored) => {
+      const { history, saved } = setup(['dev']);
+      await history.add({ ...entry(1), connection: 'prod', ...stored });
+      await history.add({ ...entry(2), source: at('a') });
+      saved.source = at('b');
+      expect(history.entries().map(({ source }) => source)).toEqual([at('a'), at('a')]);
+    },
+  );
+
+  it('get no address of a name that an earlier release saw renamed', async () => {
+    const { history } = setup(['prod']);
+    await history.add({ ...entry(1), source: byName });
+    await history.add({ ...entry(2), source: at('a') });
+    expect(history.entries().map(({ source }) => source)).toEqual([at('a'), at('unknown')]);
+  });
 });

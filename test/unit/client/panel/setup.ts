@@ -82,7 +82,6 @@ const notifications: readonly (keyof PanelNotifications)[] = [
   'runQuery',
   'showPast',
   'connections',
-  'renames',
   'serverGone',
   'trusted',
 ];

@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '#client/common/emitter';
+import { ConnectionGone } from '#client/connections/connectionGone';
 import { refused } from '#client/lsp/failure';
-import { formatOf, sourceFormat } from '#client/reports/storedPage';
+import { formatOf, pageKey, readStoredPage, sourceFormat } from '#client/reports/storedPage';
 import { UsageSession, UsageSubject } from '#client/usage/usageSession';
 import { FailureError } from '#protocol/messages/errors';
 import type { ReportMessage } from '#protocol/reports/report';
@@ -67,12 +68,33 @@ it('offers to open a replaced snapshot again, and then measures it', async () =>
   expect(shown().slice(-2)).toEqual([usage, '']);
 });
 
+it('gives a page of 1.9.0 the key under which its connection opens it now', () => {
+  const saved = { ...source, address: 'a' };
+  const connections = {
+    all: () => [{ source: saved, name: 'prod', detail: '' }],
+    formerNames: () => [],
+  };
+  const scope = { resource: 'pods', namespace: '' };
+  const subject = JSON.stringify({ ...source, namedAt: 7, scope });
+  const stored = { version: '1.9.0', key: 'old', title: '', subject };
+  const page = readStoredPage(stored, '2.0.0', sourceFormat(formatOf(UsageSubject), connections));
+  expect(page?.key).toBe(pageKey(JSON.stringify({ ...saved, scope })));
+});
+
 it.each([
-  [source, 0],
-  ['prod', 0],
-  [{ ...source, namedAt: 7 }, 7],
-])('follows the renames of the stored page %j after %d', (stored, namedAt) => {
-  expect(sourceFormat(formatOf(UsageSubject)).read(stored, false)).toEqual({ ...source, namedAt });
+  [{ source: { ...source, id: 'live' }, name: 'live' }, 'Read live'],
+  [undefined, 'Read another connection…'],
+])('says that its connection is gone, and offers to read %j', async (open, readOther) => {
+  const { session, ensureOpen, lsp, posted, press } = setup();
+  ensureOpen.mockRejectedValueOnce(new ConnectionGone({ ...source, address: 'a' }, open));
+  await session.refresh();
+  const text = 'The connection "prod" was renamed, changed or removed.';
+  expect(posted.at(-1)).toEqual({ kind: 'status', state: 'failed', text, readOther });
+  await press('readOther');
+  expect(commands.executeCommand.mock.calls).toEqual([
+    ['etcdList.showUsage', { source: open?.source }],
+  ]);
+  expect(lsp.asked).toEqual([]);
 });
 
 it('shows its own progress and the report, also to a page that loads later', async () => {

@@ -46,7 +46,6 @@ async function started(
     runQuery: nothing,
     showPast: nothing,
     connections: nothing,
-    renames: nothing,
     serverGone: nothing,
     trusted: nothing,
     shown: nothing,

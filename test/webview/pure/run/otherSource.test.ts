@@ -1,10 +1,11 @@
 /** What becomes of the shown run when the connection changes. */
 import { expect, it, vi } from 'vitest';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import type { Renames } from '#protocol/connections/renames';
+import type { PanelStart } from '#protocol/messages/panel';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
+import { intendedText } from '../../../../webview/panel/query/sourceChoices';
 import { clusterKey } from '../../../../webview/panel/run/run';
 import { workOutAgain } from '../../../../webview/panel/run/workOut';
 import { savedState } from '../../../../webview/panel/savedState';
@@ -69,51 +70,58 @@ const onEtcd = after(
   { type: 'run', query: emptyQuery, ...start },
   { type: 'done', listId: 'l', done: data.done() },
 );
-const renames = (...all: Renames): Message => ({ type: 'renames', renames: all });
-const reloaded = (state: PanelState, open: ConnectionStatus, ...all: Renames): PanelState =>
+const reloaded = (state: PanelState, given: Partial<PanelStart>): PanelState =>
   after(initialState(savedState(state)), {
     type: 'started',
-    start: { ...data.start(open), renames: all },
+    start: { ...data.start({ state: 'disconnected' }), ...given },
   });
-const CLOSED = { state: 'disconnected' } as const;
+const oneAt = (address: string) => ({
+  source: { kind: 'etcd', id: 'one', address } as const,
+  name: 'one',
+  detail: '',
+});
+const openAt = (address: string): Message =>
+  status(Object.assign(data.connected('one'), { source: oneAt(address).source }));
+const GONE = 'This query last ran on the etcd "one", which was renamed, changed or removed.';
 
-it('gives the runs of a renamed etcd its new name, but not a pin of another source', () => {
+it('gives the runs of the open etcd its new name, but not a pin of another source', () => {
   // Names of the same length have the same connection number.
   const two = data.connected('two');
-  const rename = [renames(['one', 'two', 5], ['prod', 'three', 5]), status(two)];
   const source = { kind: 'etcd', id: 'two' };
   const renamed = { connection: 'two', source, cluster: clusterKey(two) };
-  expect(after(onEtcd, pin, ...rename)).toMatchObject({ run: renamed, pinned: { run: renamed } });
-  expect(after(onEtcd, ...rename).pinned?.run.connection).toBe('prod');
+  expect(after(onEtcd, pin, status(two))).toMatchObject({ run: renamed, pinned: { run: renamed } });
+  expect(after(onEtcd, status(two)).pinned?.run.connection).toBe('prod');
 });
 
-it('keeps a restored run on its etcd if another one takes the name', () => {
-  const rename: Renames[number] = ['one', 'two', 5];
-  const pinned = after(onEtcd, pin);
-  const source = { kind: 'etcd', id: 'two' };
-  const renamedBefore = reloaded(pinned, CLOSED, rename);
-  const renamedAfter = after(reloaded(pinned, CLOSED), renames(rename));
-  for (const state of [renamedBefore, renamedAfter]) {
-    expect(state).toMatchObject({
-      run: { source, connection: 'two' },
-      pinned: { run: { source } },
-      intended: { source, name: 'two' },
-    });
-    expect(after(state, status(data.connected('one'))).run).toBeNull();
-    expect(after(state, status(data.connected('two'))).run).not.toBeNull();
-  }
-
-  expect(reloaded(pinned, data.connected('one'), rename).run).toBeNull();
+it('gives the runs that were stored without an address that of their name', () => {
+  const state = reloaded(after(onEtcd, pin), { connections: [oneAt('a')] });
+  const { source } = oneAt('a');
+  expect(state).toMatchObject({
+    run: { source },
+    pinned: { run: { source } },
+    intended: { source },
+  });
+  expect(after(state, openAt('a')).run).not.toBeNull();
+  expect(after(state, openAt('b')).run).toBeNull();
 });
 
-it('follows each rename once, also over a reload', () => {
-  const swap: Renames = [
-    ['one', 'two', 5],
-    ['two', 'one', 5],
-  ];
-  const swapped = after(onEtcd, status(CLOSED), renames(...swap));
-  expect(after(swapped, renames(...swap)).run).toBe(swapped.run);
-  expect(reloaded(swapped, CLOSED, ...swap).run?.connection).toBe('two');
+it('shows such runs, but gives them to no etcd, if their name was once renamed', () => {
+  const state = reloaded(after(onEtcd, pin), { connections: [oneAt('a')], formerNames: ['one'] });
+  expect(state).toMatchObject({ run: { connection: 'one' }, pinned: { returned: 100 } });
+  expect(intendedText(state.intended!, state)).toBe(GONE);
+  expect(after(state, openAt('a')).run).toBeNull();
+});
+
+it('asks at once where to run an entry of the history whose connection is gone', () => {
+  const entry = { ...savedState(onEtcd).run!.entry, source: oneAt('a').source };
+  const open = after(reloaded(initialState(), { connections: [oneAt('b')] }), openAt('b'));
+  const state = after(open, { type: 'past', entry });
+  expect(state.intended?.isShown).toBe(true);
+  expect(intendedText(state.intended!, state)).toBe(GONE);
+
+  // Neither state knows the saved connections.
+  expect(intendedText(state.intended!, { ...state, trusted: false })).not.toBe(GONE);
+  expect(intendedText(state.intended!, { ...state, ready: false })).not.toBe(GONE);
 });
 
 it('keeps the pinned run after a switch', () => {

@@ -487,7 +487,6 @@ describe('the state', () => {
       'run',
       'pinned',
       'isPinAutomatic',
-      'namedAt',
     ]);
     expect(initialState(saved)).toMatchObject({ tab: 'token', run: null });
   });

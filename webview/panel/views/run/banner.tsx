@@ -4,7 +4,7 @@ import { cellText } from '#common/text/escape';
 import { adviceParts, type AdvicePart } from '#protocol/wording/errorAdvice';
 import type { Failure } from '#protocol/messages/errors';
 import { saysServerGone } from '../../serverState';
-import { intendedText } from '../../query/sourceChoices';
+import { intendedText, isGone } from '../../query/sourceChoices';
 import {
   Actions,
   chooseAction,
@@ -82,7 +82,8 @@ function troubleBanner({ state, controller }: ViewProps): VNode | null {
   );
 }
 
-function intendedBanner({ state: { intended, status }, controller }: ViewProps): VNode | null {
+function intendedBanner({ state, controller }: ViewProps): VNode | null {
+  const { intended, status } = state;
   if (!intended?.isShown || status.state === 'connecting') return null;
 
   const other =
@@ -92,10 +93,13 @@ function intendedBanner({ state: { intended, status }, controller }: ViewProps):
           text: 'Dismiss',
           act: () => controller.store.dispatch({ type: 'intended', intended: null }),
         };
+  const connect = isGone(intended.source, state)
+    ? chooseAction(controller)
+    : connectAction(controller, intended);
   return (
     <div class="banner intended">
-      <p>{intendedText(intended, status)}</p>
-      <Actions actions={[connectAction(controller, intended), other]} hasPrimary />
+      <p>{intendedText(intended, state)}</p>
+      <Actions actions={[connect, other]} hasPrimary />
     </div>
   );
 }

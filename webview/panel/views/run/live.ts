@@ -103,8 +103,8 @@ function newsOf(state: PanelState, previous: PanelState | null): string | undefi
 
 /** Announcements for the intended source, pasted errors, Explain and watch caches. */
 function otherNews(state: PanelState, previous: PanelState): string | undefined {
-  const { intended, status, pastedErrors } = state;
-  if (intended?.isShown && intended !== previous.intended) return intendedText(intended, status);
+  const { intended, pastedErrors } = state;
+  if (intended?.isShown && intended !== previous.intended) return intendedText(intended, state);
 
   if (pastedErrors.length > 0 && pastedErrors !== previous.pastedErrors) {
     return pastedErrors.map(({ summary, advice }) => `${summary} ${advice}`).join(' ');

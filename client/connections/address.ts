@@ -1,0 +1,11 @@
+/** What tells a saved etcd from another one that had its name before. */
+import { createHash } from 'node:crypto';
+import type { ConnectionSetting } from '#protocol/settings';
+
+export const DEFAULT_ROOT = '/registry';
+
+/** Pages and past runs store the result, so a change here would detach them all from their connections. */
+export const hashAddress = ({ endpoints, root = DEFAULT_ROOT }: ConnectionSetting): string =>
+  createHash('sha256')
+    .update(JSON.stringify([endpoints.toSorted(), root]))
+    .digest('hex');
