@@ -14,6 +14,7 @@ export const flagRemedies = (command: (name: string) => string, cert?: string): 
   findResource: `"${command('resources')}" lists those that are stored`,
   addNamespace: 'add -n with the namespace',
   inNamespace: (namespace) => `-n ${namespace}`,
+  tryEveryKind: 'run "get /registry/" with --yes',
   findDeleted: '"etcd-list history" with the same resource and name may still show it',
   resourceVersion: '--resource-version',
   inspectToken: 'look at this one with "etcd-list token decode TOKEN"',

@@ -9,6 +9,8 @@ export interface Remedies {
   readonly findResource: string;
   readonly addNamespace: string;
   readonly inNamespace: (namespace: string) => string;
+  /** Goes on with a list of every kind after the everyday kinds were refused. */
+  readonly tryEveryKind: string;
   readonly findDeleted: string;
   readonly resourceVersion: string;
   readonly inspectToken: string;

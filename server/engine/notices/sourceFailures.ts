@@ -6,6 +6,7 @@ import {
   MissingContextError,
   needsLogin,
   StatusError,
+  UntriedKindsError,
   type ClusterError,
   type ClusterErrorKind,
 } from '#engine/sources/apiServer/client/errors';
@@ -133,6 +134,12 @@ export function clusterFailure(error: ClusterError, remedies: Remedies): Failure
   if (error instanceof KubeconfigChangedError) {
     const text = `${error.message}. Check the kubeconfig, and then ${remedies.connectAgain}`;
     return { code: CLUSTER_CODES[error.kind], text, mustConnectAgain: true };
+  }
+
+  if (error instanceof UntriedKindsError) {
+    const failure = clusterFailure(error.refusal, remedies);
+    const untried = `Everyday kinds, such as Pods and Services, were all refused, so the other kinds were not tried. To try them, ${remedies.tryEveryKind}`;
+    return { ...failure, text: `${failure.text.replace(/\.$/, '')}. ${untried}` };
   }
 
   if (!(error instanceof StatusError)) {

@@ -24,7 +24,7 @@ export async function cronJobPodsLink(
 
   const jobs: string[] = [];
   const jobStore: typeof store = { getList: (options) => store.getList(options, { signal }) };
-  for await (const { items } of readOwnPages(jobStore, list.target.name, list.options)) {
+  for await (const { items } of readOwnPages(jobStore, query, list.options)) {
     const objects = items.flatMap(({ object: stored }) => stored.object ?? []);
     jobs.push(...objects.filter((job) => hasOwner(job, uid)).map((job) => job.metadata.name));
   }

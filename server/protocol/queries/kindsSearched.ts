@@ -16,6 +16,8 @@ export const GAP_REASONS = [
   'forbidden',
   'noAnswer',
   'failed',
+  // The server kept failing, so it got no further list.
+  'notTried',
   // kubectl cannot ask for metadata, so it would fetch the values of Secrets.
   'throughKubectl',
   // Secrets match, but the output is whole objects, and we fetched only their metadata.
@@ -26,7 +28,7 @@ export const GAP_REASONS = [
 /** The kinds whose objects may be missing for one reason. */
 export const KindsGap = record({
   why: oneOf(GAP_REASONS),
-  /** The error, if `why` is `failed`. */
+  /** The error, if `why` is `failed` or `notTried`. */
   message: v.exactOptional(text()),
   /** As kubectl names them, such as `secrets` or `deployments.apps`. */
   kinds: texts(Infinity),

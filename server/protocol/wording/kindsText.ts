@@ -11,6 +11,7 @@ const REASONS: Readonly<Record<KindsGap['why'], string>> = {
   forbidden: 'Forbidden',
   noAnswer: 'No answer',
   failed: 'Failed',
+  notTried: 'Not tried, since the server kept failing',
   throughKubectl: 'Not listed, since kubectl would fetch their values',
   wholeSecrets: 'Left out, since only their metadata was fetched',
   limit: 'Beyond the limit',
@@ -95,6 +96,7 @@ export const allGapLines = ({ gaps }: KindsSearched): string[] =>
 
 /** A line for each reason, such as `Forbidden: secrets, podtemplates, and 164 more in 23 groups`. */
 export function shortGapLines({ gaps }: KindsSearched): string[] {
+  const outage = gaps.find(({ why }) => why === 'notTried');
   return GAP_REASONS.flatMap((why) => {
     const same = gaps.filter((gap) => gap.why === why);
     const [first] = same;
@@ -102,7 +104,8 @@ export function shortGapLines({ gaps }: KindsSearched): string[] {
 
     // An error's message stands only beside the kinds that got it.
     const [kinds, groups] = [same.flatMap((gap) => gap.kinds), same.flatMap((gap) => gap.groups)];
-    const gap = same.length === 1 ? first : { why, kinds, groups };
+    const isNamedBelow = first !== outage && first.message === outage?.message;
+    const gap = same.length === 1 && !isNamedBelow ? first : { why, kinds, groups };
     return gapLine(gap, someNames(namesOf(gap)));
   });
 }

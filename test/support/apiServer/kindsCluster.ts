@@ -13,7 +13,7 @@ export interface Reply {
 }
 
 /** Replaces the reply to a path, unless it gives undefined. */
-export type Override = (url: URL) => Reply | undefined | Promise<Reply | undefined>;
+export type Override = (url: URL) => Reply | 'reset' | undefined | Promise<Reply | undefined>;
 
 export const refusal = (code: number, reason: string, message = reason): Reply => ({
   status: code,
@@ -82,6 +82,8 @@ export async function startKindsCluster(
     }
 
     void Promise.resolve(override?.(url)).then((given) => {
+      if (given === 'reset') return void request.socket.destroy();
+
       const { status, body, headers } = given ?? reply(url, isWhole);
       response.writeHead(status, { 'content-type': 'application/json', ...headers });
       response.end(JSON.stringify(body));

@@ -1,7 +1,7 @@
 /** `get /registry/` on a context: one list for each kind. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runApp } from '#cli/app';
 import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
 import { applied, object, type KubeJson } from '#test/objects/kubeObjects';
@@ -118,6 +118,18 @@ describe('the rows', () => {
     expect(pages.map(({ query }) => Number(query.get('limit')))).toEqual(limits);
   });
 
+  it.each([
+    ['-o name', [500, 500]],
+    ['-o name --chunk-size=300', [300, 300, 300]],
+    ['-o name --contains=c', [100, 100, 100, 100, 100, 100, 100]],
+  ])('come in the longest pages at once with a selector and %s', async (flags, limits) => {
+    const many = Array.from({ length: 610 }, (_, i) => object('v1 ConfigMap', `c${i}`));
+    const { get, lists } = await cluster(undefined, many);
+    expect((await get(`-n shop -l !old ${flags}`)).lines).toHaveLength(610);
+    const pages = lists.filter(({ name }) => name === 'configmaps');
+    expect(pages.map(({ query }) => Number(query.get('limit')))).toEqual(limits);
+  });
+
   it('claim no revision as a whole', async () => {
     const { stdout } = await (await cluster()).get('-n dock -o json');
     expect(JSON.parse(stdout)).toMatchObject({ metadata: { resourceVersion: '' } });
@@ -211,6 +223,7 @@ describe('a gap', () => {
     [500, 'InternalError'],
     [410, 'Expired'],
     [403, ''],
+    [401, 'Unauthorized'],
   ])('names the error of a kind that gets %i, and the other rows come', async (status, reason) => {
     const failure = answering(/red.*ledgers$/, refusal(status, reason, 'the webhook is down'));
     const { lines, stderr, code } = await (await cluster(failure)).get(`${PREVIEW} -o name`);
@@ -230,6 +243,33 @@ describe('a gap', () => {
       '  Forbidden: events',
       '  Failed: ledgers.blue.example.com, ledgers.red.example.com. Left out, since only their metadata was fetched: secrets',
     ]);
+  });
+
+  it('is the rest if the server keeps failing, and its cause is named once', async () => {
+    const many = Array.from({ length: 60 }, (_, i) => object('v1 ConfigMap', `c${i}`));
+    const widgets = Array.from({ length: 30 }, (_, i) => `a.example.com/v1 Widget${i}x`);
+    const { get, lists } = await cluster(
+      () => (lists.length > 4 ? refusal(500, 'InternalError', 'no leader') : undefined),
+      many,
+      widgets,
+    );
+    const { lines, stderr, code } = await get('-n shop -o name');
+    expect([code, lines.length]).toEqual([1, 20]);
+    expect(stderr).toMatch(
+      /\n {2}Failed: [^(]*\n {2}Not tried, since the server kept failing: secrets, configmaps, .* \(500 InternalError: no leader\)\n$/,
+    );
+    expect(lists.filter(({ name }) => name === 'configmaps')).toHaveLength(1);
+  });
+
+  it.each([
+    ['', true],
+    [' --command-timeout=60s', false],
+  ])('comes after 10 s of silence with "%s": %s', async (flag, hasOwnLimit) => {
+    const { get } = await cluster();
+    const timers = vi.spyOn(globalThis, 'setTimeout');
+    onTestFinished(() => timers.mockRestore());
+    expect((await get(`${PREVIEW}${flag}`)).code).toBe(0);
+    expect(timers.mock.calls.some(([, ms]) => ms === 10_000)).toBe(hasOwnLimit);
   });
 
   it('is a group whose discovery fails, unless it has metrics', async () => {
@@ -276,6 +316,33 @@ describe('a gap', () => {
   });
 });
 
+describe('a dead version of a group', () => {
+  const withDeadVersion = () =>
+    cluster(({ pathname }) => {
+      const versions = ['v2', 'v1'].map((name) => ({ groupVersion: `red.example.com/${name}` }));
+      const group = { name: 'red.example.com', versions };
+      if (pathname === '/apis') return { status: 200, body: { groups: [group] } };
+      if (pathname === '/apis/red.example.com') return { status: 200, body: group };
+      return pathname.includes('/v2') ? refusal(503, 'ServiceUnavailable') : undefined;
+    });
+
+  it('is a gap in every kind, and the other version has its rows', async () => {
+    const { lines, stderr, code } = await (await withDeadVersion()).get(`${PREVIEW} -o name`);
+    expect([code, lines]).toEqual([1, LEFT.filter((name) => !name.includes('blue'))]);
+    expect(stderr).toContain('Failed: *.red.example.com (503 ServiceUnavailable)\n');
+  });
+
+  it.each(['ledgers', 'ledgers.red.example.com'])('does not hide %s from get', async (word) => {
+    const { lines, code } = await (await withDeadVersion()).run('get', word, '-A', '-oname');
+    expect([code, lines]).toEqual([0, ['ledger.red.example.com/pr-9']]);
+  });
+
+  it('is named if the other version lacks the resource', async () => {
+    const { stderr } = await (await withDeadVersion()).run('get', 'dials.red.example.com');
+    expect(stderr).toMatch(/red\.example\.com.*(?:503|discovery failed)/);
+  });
+});
+
 describe('the whole list fails', () => {
   it.each([
     ['-n shop', 4, false],
@@ -286,6 +353,14 @@ describe('the whole list fails', () => {
     expect([code, lists.length]).toEqual([1, refusals]);
     expect(stderr).toContain('Forbidden');
     expect(stderr.includes('name one')).toBe(offersNamespace);
+    expect(stderr).toMatch(/[^.]\. Everyday kinds.* the other kinds were not tried.* --yes\n$/);
+  });
+
+  it('unless --yes lets it try the other kinds', async () => {
+    const { get } = await cluster(answering(/shop\/(?!ledgers)/));
+    const { lines, stderr, code } = await get(`${PREVIEW} -o name --yes`);
+    expect([code, lines]).toEqual([1, LEFT.filter((name) => name.startsWith('ledger'))]);
+    expect(stderr).toContain('7 of 9 kinds were not fully searched');
   });
 
   it.each([
@@ -367,6 +442,17 @@ it('shows how many kinds are done', async () => {
   const { context, statuses } = keptContext();
   await runApp(['get', '/registry/', '-nshop', `--kubeconfig=${kubeconfig}`], context, 'test');
   expect([statuses[0], statuses.at(-1)]).toEqual(['0 of 9 kinds done …', '8 of 9 kinds done …']);
+});
+
+it('counts a repeat after a closed connection', async () => {
+  let resets = 1;
+  const { get, requests } = await cluster(({ pathname }) => {
+    if (pathname.endsWith('/podtemplates') && resets-- > 0) return 'reset';
+    return undefined;
+  });
+  const { stderr, code } = await get(PREVIEW);
+  expect([code, requests.length]).toEqual([0, 18]);
+  expect(stderr).toContain('18 requests to the API server');
 });
 
 it('counts a repeat after 429, and drops the warnings of single kinds', async () => {

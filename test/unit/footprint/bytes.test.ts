@@ -99,6 +99,28 @@ it.each([
   expect((await read({ type, small, large: 0 }, usage)).limits).toEqual(limits);
 });
 
+it.each([
+  ['v1 ConfigMap', '-l app=web', 100],
+  ['v1 ConfigMap', '--field-selector metadata.name!=a --limit=5', 100],
+  ['v1 ConfigMap', '-l app=web --chunk-size=30', 30],
+  ['v1 Pod', '-l app=web', 500],
+])('a search of %s with %s starts with a page of %i', async (type, flags, limit) => {
+  const step = command(`get ${pluralOf(type.slice('v1 '.length))} -n shop --contains=x ${flags}`);
+  expect((await read({ type, small: 1, large: 0 }, step)).limits).toEqual([limit]);
+});
+
+it('a search at version 0 says that a watch cache ignores the limit', async () => {
+  const { shown, limits } = await read(configMaps(1, 0), search(' --resource-version=0'));
+  expect(shown).toContain('ignores the limit');
+  expect(limits[0]).toBe(500);
+});
+
+it("MCP's usage reads pages of at most 32 objects, also of Pods", async () => {
+  const usage = tool('usage', { resource: 'pods', namespace: 'shop' });
+  const { limits } = await read({ type: 'v1 Pod', small: 100, large: 0 }, usage);
+  expect(limits).toEqual([20, 32, 32, 32]);
+});
+
 it('pages of a long list have a hundredth of it', async () => {
   const { limits } = await read(configMaps(12_000, 0), search());
   expect(Math.max(...limits)).toBe(120);

@@ -47,7 +47,7 @@ export class Discovery implements Catalog {
   private groups: ReadonlyMap<string, readonly GroupVersion[]> | undefined;
   private readonly resources = new Map<string, Promise<Crd[]>>();
   private readonly plainEntries = new Map<string, Promise<readonly JsonValue[]>>();
-  /** The groups that were skipped, with the errors of their discovery. */
+  /** The groups that were skipped, or of which a version was, with the errors of their discovery. */
   readonly failedGroups = new Map<string, ClusterError>();
   /** Resources that cannot be listed, such as `tokenreviews`. */
   private readonly unlistable = new Set<string>();
@@ -69,7 +69,12 @@ export class Discovery implements Catalog {
 
   async readDefinition(name: string): Promise<Crd | undefined> {
     const [plural, group] = splitDefinitionName(name);
-    return (await this.readGroup(group)).find((each) => each.plural === plural);
+    const definition = (await this.readGroup(group)).find((each) => each.plural === plural);
+
+    // The version that failed may have it.
+    const failure = this.failedGroups.get(group);
+    if (definition === undefined && failure) throw failure;
+    return definition;
   }
 
   async readDefinitions(names: readonly string[]): Promise<DefinitionsRead> {
@@ -190,8 +195,8 @@ export class Discovery implements Catalog {
 
   private async fetchGroup(group: string): Promise<Crd[]> {
     const byPlural = new Map<string, Crd>();
-    for (const { version, entries } of await this.groupVersions(group)) {
-      for (const entry of entries ?? (await this.readVersion(group, version))) {
+    for (const { version, entries } of await this.readVersions(group)) {
+      for (const entry of entries) {
         const definition = parseResource(entry, group, version);
         if (definition === undefined) continue;
 
@@ -207,6 +212,25 @@ export class Discovery implements Catalog {
     }
 
     return [...byPlural.values()];
+  }
+
+  /** Skips a version that fails, as kubectl does: each may have another server. Throws if all fail. */
+  private async readVersions(group: string): Promise<Required<GroupVersion>[]> {
+    const read: Required<GroupVersion>[] = [];
+    for (const { version, entries } of await this.groupVersions(group)) {
+      try {
+        read.push({ version, entries: entries ?? (await this.readVersion(group, version)) });
+      } catch (error) {
+        // The API server itself has all versions of its own groups.
+        if (!this.isReadFailure(error) || !isCustomGroup(group)) throw error;
+
+        this.failedGroups.set(group, error);
+      }
+    }
+
+    const failure = this.failedGroups.get(group);
+    if (failure && read.length === 0) throw failure;
+    return read;
   }
 
   /** For one group, its own documents are far smaller than aggregated discovery. */
@@ -237,7 +261,9 @@ export function ignoreReadFailure(error: unknown): undefined {
   if (!(error instanceof ClusterError)) throw error;
 }
 
-const isCustomGroup = (group: string): boolean => group.includes('.') && !DOTTED_GROUPS.has(group);
+/** Whether CRDs or an aggregated server have this API group, and not Kubernetes itself. */
+export const isCustomGroup = (group: string): boolean =>
+  group.includes('.') && !DOTTED_GROUPS.has(group);
 
 function requireList(reply: JsonValue, name: string, path: string): readonly JsonValue[] {
   if (valueAt(reply, name) !== undefined) return listAt(reply, name);

@@ -305,7 +305,7 @@ export const GET_FLAGS = [
     name: 'yes',
     short: 'y',
     value: 'switch',
-    about: 'Do not ask before a watch replays many revisions',
+    about: 'Replay many revisions, or try every kind, without asking',
   },
   {
     name: 'metrics',

@@ -119,6 +119,13 @@ export class LockedOutError extends StatusError {
   }
 }
 
+/** A list of every kind has stopped, since the role allows none of the everyday kinds. */
+export class UntriedKindsError extends StatusError {
+  constructor(readonly refusal: StatusError) {
+    super(refusal.message, refusal);
+  }
+}
+
 /** Nothing was sent: it would fetch whole Secrets without an Accept header, which kubectl cannot set. */
 export class NeedsAcceptError extends ClusterError {}
 

@@ -8,7 +8,7 @@ import type { ListHooks, ListItem, ListOptions } from '#engine/store/interfaces'
 import type { KindsGap, KindsSearched } from '#protocol/queries/kindsSearched';
 import type { OpenOptions } from '../../source';
 import { EMPTY_PAGE } from '../apiServerStore';
-import { AllNamespacesError, lacksPermission } from '../client/errors';
+import { AllNamespacesError, lacksPermission, UntriedKindsError } from '../client/errors';
 import type { GetPath } from '../client/kubectl';
 import { ignoreReadFailure } from '../discovery';
 import { EVERYDAY_RESOURCES } from '../refusals';
@@ -26,6 +26,8 @@ export interface KindsServer {
   readonly get: GetPath;
   readonly clock: Clock;
   readonly contextNamespace: string | undefined;
+  /** The user has chosen how long a request may take. */
+  readonly hasUsersTimeout: boolean;
 }
 
 /** Serves one list, as one page without a token. Its rows have the order of their keys in etcd. */
@@ -45,7 +47,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
   ) {
     const { signal } = this.ended;
     const get: GetPath = (path, options) => server.get(path, { ...options, signal });
-    this.reader = new KindReader(get, list.request, wanted);
+    this.reader = new KindReader(get, list.request, wanted, server.hasUsersTimeout);
     const { limit, toEnd } = list.request;
     this.maxRows = toEnd || limit <= 0n ? Infinity : Number(limit);
   }
@@ -65,7 +67,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
     const { namespace, contains } = this.list.request;
     const { kinds, failedGroups, ...leftOut } = await findKinds(reader.get, namespace);
     const gaps = new Gaps();
-    for (const [group, error] of failedGroups) gaps.add('groups', group, reasonOf(error));
+    for (const [group, error] of failedGroups) gaps.add('groups', group, reasonOf(error, group));
 
     progress.total = kinds.length;
     let searched = 0;
@@ -94,14 +96,19 @@ export class EveryKindStore implements PageStore<StoredValue> {
     };
   }
 
-  /** As `usage` does, sends no further list if the role allows none of the everyday kinds. */
+  /** As `usage` does, sends no further list unasked if the role allows none of the everyday kinds. */
   private async stopIfLockedOut(kinds: readonly ListTarget[], ahead: Kinds): Promise<void> {
+    if (this.wanted.triesEveryKind === true) return;
+
     const errors = await ahead.tryFirst(kinds.filter(({ name }) => EVERYDAY_RESOURCES.has(name)));
     const [refusal] = errors;
     if (!lacksPermission(refusal) || !errors.every(lacksPermission)) return;
 
     const isOfAll = this.list.request.namespace === '';
-    throw isOfAll ? new AllNamespacesError(refusal, this.server.contextNamespace) : refusal;
+    const { contextNamespace } = this.server;
+    throw new UntriedKindsError(
+      isOfAll ? new AllNamespacesError(refusal, contextNamespace) : refusal,
+    );
   }
 
   /** Passes on the rows of one kind. Returns why some may be missing. */
@@ -127,7 +134,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
       }
     } catch (error) {
       signal?.throwIfAborted();
-      return reasonOf(error);
+      return reasonOf(error, kind.groupResource.group);
     }
 
     return undefined;

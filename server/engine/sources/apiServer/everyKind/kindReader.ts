@@ -1,22 +1,23 @@
 /** Sends the requests of a list of every kind, and counts them. */
 import { listForTarget } from '#engine/lists/prepare';
-import type { ListRequest } from '#engine/lists/request';
+import { plainRequest, type ListRequest } from '#engine/lists/request';
 import type { Page } from '#engine/lists/run';
 import type { ListTarget } from '#engine/lists/targets/target';
-import { readOwnPages } from '../../ownPages';
+import { hasSelector, readOwnPages } from '../../ownPages';
 import type { OpenOptions } from '../../source';
 import { ApiServerStore } from '../apiServerStore';
 import type { ClusterError } from '../client/errors';
 import type { GetPath } from '../client/kubectl';
+import { isCustomGroup } from '../discovery';
 import { metadataOnlyRead } from '../smallReads';
 import { sparingSecrets } from '../sparingSecrets';
 import { isSilence } from './gaps';
+import { OutageCheck } from './outageCheck';
 
 /** An aggregated server or a conversion webhook that hangs must not hold up the answer for long. */
 const SILENCE_MS = 10_000;
 
-/** No list can do without these, and the first may include a login. So they get the user's timeout. */
-const NEEDED_PATHS: ReadonlySet<string> = new Set(['/apis', '/api/v1']);
+const groupOfPath = (path: string): string => /^\/apis\/([^/]+)/.exec(path)?.[1] ?? '';
 
 export class KindReader {
   requests = 0;
@@ -24,11 +25,13 @@ export class KindReader {
   /** The objects that came with more than their metadata. */
   wholeObjects = 0;
   private readonly silentGroups = new Map<string, ClusterError>();
+  private readonly outages = new OutageCheck((kind) => this.listOne(kind));
 
   constructor(
     private readonly send: GetPath,
     private readonly request: ListRequest,
     private readonly wanted: OpenOptions,
+    private readonly hasUsersTimeout: boolean,
   ) {}
 
   /** For the requests around the lists, such as discovery. */
@@ -42,13 +45,12 @@ export class KindReader {
   }
 
   async *pagesOf(kind: ListTarget, onArrival: (length: number) => void): AsyncGenerator<Page> {
+    await this.outages.requireServer();
     const { group } = kind.groupResource;
     const silence = this.silentGroups.get(group);
     if (silence) throw silence;
 
-    // That one kind is deprecated does not concern a list of all.
-    const get: GetPath = (path, options) =>
-      this.counted(path, { ...options, isFollowUp: true, onWarning: () => undefined }, onArrival);
+    const get = this.listGetter(onArrival);
 
     // Many kinds refuse a selector on the namespace, so only we apply that.
     const { fieldSelector: fields, limit, isChunkSize } = this.request;
@@ -60,16 +62,32 @@ export class KindReader {
     store.mayAskForWhole = !isWhole && kind.name !== 'secrets';
 
     const most = isChunkSize && limit > 0n ? Number(limit) : Infinity;
+    const shape = { resource: kind.name, hasSelector: hasSelector(request), isMetadata: !isWhole };
     try {
-      for await (const page of readOwnPages(store, kind.name, list.options, most)) {
+      for await (const page of readOwnPages(store, shape, list.options, most)) {
+        this.outages.noteAnswer(kind);
         if (store.form !== 'metadata') this.wholeObjects += page.items.length;
         yield page;
+        if (page.continueToken !== '') await this.outages.requireServer();
       }
     } catch (error) {
       // One server or webhook usually has all kinds of a group that is not Kubernetes' own.
       if (isSilence(error) && kind.servedBy === 'unknown') this.silentGroups.set(group, error);
+      this.outages.noteFailure(kind, error);
       throw error;
     }
+  }
+
+  private listOne(kind: ListTarget): Promise<Page> {
+    const list = listForTarget(plainRequest(kind.name, this.request.namespace, 1n), kind);
+    const get = metadataOnlyRead(this.listGetter(() => undefined));
+    return new ApiServerStore(get, list).getList(list.options);
+  }
+
+  private listGetter(onArrival: (length: number) => void): GetPath {
+    // That one kind is deprecated does not concern a list of all.
+    return (path, options) =>
+      this.counted(path, { ...options, isFollowUp: true, onWarning: () => undefined }, onArrival);
   }
 
   private async *counted(
@@ -79,12 +97,15 @@ export class KindReader {
   ): AsyncGenerator<string> {
     this.requests++;
 
-    // A kind's first list may get 429 while the server fills its watch cache.
-    const onSend = (refusal?: Error): void => {
-      if (refusal) this.requests++;
+    // The client tries again after a reset, or the 429 of a server that fills a watch cache.
+    let isRetry = false;
+    const onSend = (): void => {
+      if (isRetry) this.requests++;
+      isRetry = true;
     };
 
-    const timeout = !NEEDED_PATHS.has(path) && { silenceMs: SILENCE_MS };
+    const mayHang = isCustomGroup(groupOfPath(path));
+    const timeout = mayHang && !this.hasUsersTimeout && { silenceMs: SILENCE_MS };
     for await (const piece of this.send(path, { ...options, ...timeout, onSend })) {
       this.bytes += Buffer.byteLength(piece);
       onArrival(piece.length);

@@ -4,18 +4,16 @@ import { asError } from '#engine/store/errors';
 /** With the current kind, eight requests run at a time. */
 const MAX_AHEAD = 7;
 
-/** All early replies together, in characters. A reply that exceeds this is dropped, and read in its turn. */
-const MAX_HELD = 16_000_000;
+/** No request starts while the early replies have more characters. One that has begun is kept: the server has built it. */
+const MAX_HELD = 8_000_000;
 
-/** Starts the pages of a kind. It calls `onArrival` with the length of each piece of a reply, and fails if that throws. */
+/** Starts the pages of a kind. It calls `onArrival` with the length of each piece of a reply. */
 export type ReadKind<K, P> = (kind: K, onArrival: (length: number) => void) => AsyncIterable<P>;
 
 interface EarlyRead<P> {
   readonly pages: AsyncIterator<P>;
   readonly first: Promise<IteratorResult<P> | Error>;
 }
-
-class NoRoomError extends Error {}
 
 export class ReadAhead<K, P> {
   private readonly unasked: Set<K>;
@@ -47,12 +45,12 @@ export class ReadAhead<K, P> {
     this.release(kind);
     this.fill();
 
-    const first = await early?.first;
-    if (early === undefined || first === undefined || first instanceof NoRoomError) {
+    if (early === undefined) {
       yield* this.read(kind, () => undefined);
       return;
     }
 
+    const first = await early.first;
     if (first instanceof Error) throw first;
 
     for (let next = first; next.done !== true; next = await early.pages.next()) yield next.value;
@@ -65,8 +63,7 @@ export class ReadAhead<K, P> {
 
   private fill(): void {
     for (const kind of this.unasked) {
-      // The other half is for the replies that are on their way.
-      if (this.running.size >= MAX_AHEAD || this.held > MAX_HELD / 2) return;
+      if (this.running.size >= MAX_AHEAD || this.held > MAX_HELD) return;
 
       this.running.add(kind);
       void this.start(kind).then(() => {
@@ -92,10 +89,6 @@ export class ReadAhead<K, P> {
 
     this.lengths.set(kind, before + length);
     this.held += length;
-    if (this.held <= MAX_HELD) return;
-
-    this.release(kind);
-    throw new NoRoomError();
   }
 
   private release(kind: K): void {

@@ -1,13 +1,17 @@
 /** The requests of a list of every kind: how many run at once, what they hold, and how they end. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { systemClock } from '#common/time/clock';
 import type { ListEngine } from '#engine/lists/prepare';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
 import { runList } from '#engine/lists/run';
 import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
-import { ClusterError, NeedsAcceptError } from '#engine/sources/apiServer/client/errors';
+import {
+  ClusterError,
+  NeedsAcceptError,
+  StatusError,
+} from '#engine/sources/apiServer/client/errors';
 import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
 import type { ServedPage } from '#protocol/costs/served';
 import { waitFor } from '#test/waitFor';
@@ -141,7 +145,7 @@ it('goes on asking while one kind is slow', async () => {
   expect((await list()).names).toEqual(ALL);
 });
 
-it('holds a bounded amount for later kinds, and reads a dropped reply again in its turn', async () => {
+it('starts no request while it holds much for later kinds, and keeps the replies that have begun', async () => {
   let askedBeforeFirstEnded = 0;
   const { list, asked, open } = server(async (kind) => {
     if (kind !== 'w10') return kind < 'w18' && kind > 'w' ? 5 : 0;
@@ -152,8 +156,7 @@ it('holds a bounded amount for later kinds, and reads a dropped reply again in i
   });
   expect((await list()).names).toEqual(ALL);
   expect(askedBeforeFirstEnded).toBeLessThan(12);
-  const repeated = asked.filter((kind, i) => asked.indexOf(kind) < i);
-  expect(repeated).toEqual(['w14', 'w15', 'w16', 'w17']);
+  expect(asked).toHaveLength(ALL.length);
 });
 
 it('ends all requests at a stop, and begins no other', async () => {
@@ -184,27 +187,118 @@ const silence = (): never => {
   throw new ClusterError('no answer', { kind: 'timeout' });
 };
 
-it("gives a kind 10 s, and skips the rest of a silent group that is not Kubernetes' own", async () => {
-  const waits = new Set<number | undefined>();
-  const { list, asked } = server((kind, { silenceMs }) => {
-    waits.add(silenceMs);
-    if (kind !== 'endpoints') silence();
+it("skips the rest of a silent group that is not Kubernetes' own", async () => {
+  const { list, asked } = server((kind) => {
+    if (kind.startsWith('w')) silence();
   });
   const { names, gaps } = await list();
-  const kinds = [...WIDGETS.map((name) => `${name}.a.example.com`), 'podtemplates', 'secrets'];
+  const kinds = WIDGETS.map((name) => `${name}.a.example.com`);
   expect(gaps).toEqual([{ why: 'noAnswer', kinds, groups: [] }]);
-  expect([names, [...waits]]).toEqual([['endpoints'], [10_000]]);
+  expect(names).toEqual(['podtemplates', 'secrets', 'endpoints']);
   expect(asked.length).toBeLessThan(16);
 });
 
-it("leaves the user's timeout to the discovery that every list needs, and so to a login", async () => {
-  const { list, silences } = server();
-  await list();
-  expect([...silences]).toEqual([
-    ['/apis', undefined],
-    ['/api/v1', undefined],
-    ['/apis/a.example.com/v1', 10_000],
-  ]);
+it.each([
+  [false, ['/apis/a.example.com/v1', ...WIDGETS]],
+  [true, []],
+])(
+  "gives 10 s only to groups that are not Kubernetes' own (the user has a timeout: %s)",
+  async (hasUsersTimeout, hurried) => {
+    const groups = ['a.example.com', 'networking.k8s.io'].map((name) => ({
+      name,
+      versions: [{ groupVersion: `${name}/v1` }],
+    }));
+    const { source, list, silences } = server(
+      (kind, { silenceMs }) => void silences.set(kind, silenceMs),
+      {
+        ...DISCOVERY,
+        '/apis': { groups },
+        '/apis/networking.k8s.io/v1': { resources: [resource('ingresses')] },
+      },
+    );
+    Object.assign(source.client, { hasUsersTimeout });
+    expect((await list()).names).toContain('ingresses');
+    const limited = [...silences].filter(([, ms]) => ms !== undefined);
+    expect(limited.sort()).toEqual(hurried.map((name) => [name, 10_000]));
+  },
+);
+
+describe('after eight failures in a row', () => {
+  const status = (code: number, upstream: string, reason = ''): StatusError =>
+    new StatusError('refused', { status: code, reason, upstream, continueToken: '' });
+  const withCore = (...names: string[]) => ({
+    ...DISCOVERY,
+    '/api/v1': { resources: names.map(resource) },
+  });
+  const CORE = withCore('pods', 'podtemplates', 'secrets');
+  const times = (asked: string[], kind: string) => asked.filter((each) => each === kind).length;
+
+  it.each([
+    [() => status(429, 'try later'), '429 Too Many Requests: try later'],
+    [() => status(500, 'Internal Server Error'), '500 Internal Server Error'],
+    [
+      (kind: string) => new ClusterError(`cannot read /api/v1/${kind}: closed`),
+      'cannot read it: closed',
+    ],
+  ])('stops if a kind that has answered now fails too (%#)', async (fault, message) => {
+    const { list, asked } = server((kind) => {
+      if (asked.length > 1) throw fault(kind);
+    }, CORE);
+    const { names, gaps } = await list();
+    expect(gaps).toMatchObject([
+      { why: 'failed', message },
+      { why: 'notTried', message },
+    ]);
+    expect([names, times(asked, 'pods')]).toEqual([['pods'], 2]);
+    expect(gaps!.flatMap(({ kinds }) => kinds)).toHaveLength(32);
+    expect(asked.length).toBeLessThan(18);
+  });
+
+  it('stops if the server has never answered a list', async () => {
+    const { list, asked } = server(() => Promise.reject(status(503, '')), CORE);
+    expect((await list()).gaps?.at(-1)).toMatchObject({
+      why: 'notTried',
+      message: '503 Service Unavailable',
+    });
+    expect(asked.length).toBeLessThan(18);
+  });
+
+  it('fails as a whole if the check finds that the login has ended', async () => {
+    const { list, asked } = server(() => {
+      if (asked.length > 1) throw status(401, '');
+    }, withCore('pods'));
+    expect((await list()).error).toMatchObject({ status: 401 });
+  });
+
+  it('goes on if a built-in kind answers, and checks again later', async () => {
+    const { list, asked } = server((kind) => {
+      if (kind.startsWith('w')) throw status(500, 'the webhook is down');
+    }, CORE);
+    const { names, gaps } = await list();
+    expect(names).toEqual(['pods', 'podtemplates', 'secrets']);
+    expect(gaps).toMatchObject([{ why: 'failed', kinds: { length: 30 } }]);
+    expect(times(asked, 'pods')).toBeOneOf([3, 4]);
+  });
+
+  it('does not judge the server by Secrets or a custom kind', async () => {
+    const { list, asked } = server((kind) => {
+      if (kind !== 'w10') throw status(500, '');
+    }, withCore('secrets'));
+    expect((await list()).gaps).toMatchObject([{ why: 'failed' }]);
+    expect(asked).toHaveLength(31);
+  });
+
+  it.each<[string, (kind: string) => StatusError | undefined]>([
+    ['403', () => status(403, '', 'Forbidden')],
+    ['failures between answers', (kind) => (/[02468]$/.test(kind) ? status(500, '') : undefined)],
+  ])('sends no check for %s', async (_, fault) => {
+    const { list, asked } = server((kind) => {
+      const error = kind.startsWith('w') && fault(kind);
+      if (error) throw error;
+    }, CORE);
+    await list();
+    expect(asked).toHaveLength(33);
+  });
 });
 
 it('asks for each kind of the core group, although one was silent', async () => {
