@@ -5,7 +5,7 @@ export const newestVSCode: VSCodeVersion;
 export function releaseOf(version: VSCodeVersion): {
   codeServer: string;
   node: string;
-  ripgrep?: string;
+  replaced?: { ripgrep: string; watcher: string };
 };
 export const nodePackage: string;
 export function codeServerDir(version: VSCodeVersion): string;

@@ -7,13 +7,13 @@ import { chosenReleases } from '../support/runner/releases.mjs';
 
 /**
  * code-server is a VS Code that a browser can drive. Each release needs a specific Node.js, which
- * is installed next to it, so the tests' own Node.js does not matter. `ripgrep` is the replacement
- * version for a release that would download its own from outside the package registry.
+ * is installed next to it, so the tests' own Node.js does not matter. `replaced` has the versions
+ * of packages that a release would otherwise download from outside the package registry.
  */
 const releases = {
   1.151: { codeServer: '4.151.0', node: '24.24.1' },
   // The oldest that package.json supports.
-  1.105: { codeServer: '4.105.1', node: '22.19.0', ripgrep: '1.18.0' },
+  1.105: { codeServer: '4.105.1', node: '22.19.0', replaced: { ripgrep: '1.18.0', watcher: '2.5.1' } },
 };
 
 export const newestVSCode = '1.151';

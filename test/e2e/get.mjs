@@ -52,14 +52,13 @@ function ensure(needs) {
 
 const install = ['install', '--save-exact'];
 
-/**
- * Copies ripgrep into place before compiling the native modules, which would otherwise download it.
- */
-function installAround(ripgrep, spec, where) {
+/** Installs a release that would download ripgrep and its file watcher from GitHub, with the registry's builds instead. */
+function installAround({ ripgrep, watcher }, spec, where) {
   const vscode = join(where.dir, 'node_modules', 'code-server', 'lib', 'vscode');
   const without = { ...where, env: { ...where.env, npm_config_ignore_scripts: 'true' } };
   npm([...install, spec, `@vscode/ripgrep-universal@${ripgrep}`], without);
-  npm(['install', '--omit=dev', '--legacy-peer-deps'], { ...without, dir: vscode });
+  const ofVSCode = ['--omit=dev', '--legacy-peer-deps', `@parcel/watcher@${watcher}`];
+  npm([...install, ...ofVSCode], { ...without, dir: vscode });
   const binaries = join(where.dir, 'node_modules', '@vscode', 'ripgrep-universal', 'bin');
   const target = join(vscode, 'node_modules', '@vscode', 'ripgrep', 'bin');
   cpSync(join(binaries, `${process.platform}-${process.arch}`), target, { recursive: true });
@@ -70,7 +69,7 @@ function installAround(ripgrep, spec, where) {
 function build(version) {
   if (process.platform !== 'linux') throw new Error('these tests run on Linux only');
   ensure(buildNeeds);
-  const { codeServer, node, ripgrep } = releaseOf(version);
+  const { codeServer, node, replaced } = releaseOf(version);
   console.log(`VS Code ${version}: building code-server ${codeServer}, minutes the first time`);
   const target = codeServerDir(version);
   const log = `${target}.log`;
@@ -86,7 +85,7 @@ function build(version) {
     };
     const where = { dir, log, env };
     // code-server ships an npm-shrinkwrap.json that pins its dependencies.
-    if (ripgrep) installAround(ripgrep, `code-server@${codeServer}`, where);
+    if (replaced) installAround(replaced, `code-server@${codeServer}`, where);
     else npm([...install, `code-server@${codeServer}`], where);
   });
   if (!findCodeServer(version)) throw new Error(`${target} is not complete, see ${log}`);

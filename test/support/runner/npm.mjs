@@ -12,7 +12,7 @@ function npmEnvironment(extra) {
   return { ...Object.fromEntries(kept), ...extra };
 }
 
-/** As root, code-server 4.93 asks for unsafe-perm, which npm itself no longer knows. */
+/** As root, code-server 4.105 asks for unsafe-perm, which npm itself no longer knows. */
 const npmSettings = {
   npm_config_audit: 'false',
   npm_config_fund: 'false',
