@@ -2,9 +2,10 @@
  * A list that prints rows as they arrive holds about two replies in memory, never all pages.
  * Measured on the command line in its own process, with 400 MB of values.
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { programs } from '#test/processes/programs';
@@ -28,6 +29,12 @@ setInterval(() => {
 }, 5).unref();
 process.on('exit', () => process.stderr.write(
   '\\npeak ' + process.resourceUsage().maxRSS + '\\n'));`;
+
+/** Prints the bytes of buffers that small collections cannot free, as the last line of stderr. */
+const keptHook = `process.on('exit', () => {
+  for (let i = 0; i < 3; i++) gc({ type: 'minor' });
+  process.stderr.write('\\n' + process.memoryUsage().arrayBuffers);
+});`;
 
 interface Measured {
   readonly code: number | null;
@@ -103,4 +110,32 @@ describe('peak memory of a list of 400 MB', () => {
 
   it('stays bounded with a stream', () =>
     expectBounded('stream', 2 * megabyte, '--stream=force', '--chunk-size=0'));
+
+  // If only a full collection frees an ended call's reply, V8 marks the whole heap every 30 MB.
+  it.each(['off', 'force'])(
+    'frees ten replies without a full collection, with --stream=%s',
+    async (mode) => {
+      const file = join(tempFolder({ 'kept.cjs': keptHook }), 'kept.cjs');
+      const flags = [
+        '--expose-gc',
+        '--single-threaded-gc',
+        '--initial-old-space-size=1000',
+        '--require',
+        file,
+      ];
+      const keptAfter = async (start: string): Promise<number> => {
+        const list = [
+          `--prefix=${prefix}${start}`,
+          '--chunk-size=100',
+          `--stream=${mode}`,
+          '-oname',
+        ];
+        const args = [...flags, programs.cli, 'get', ...list, '--endpoints', demo.endpoint];
+        const { stderr } = await promisify(execFile)(process.execPath, args);
+        return Number(stderr.split('\n').at(-1));
+      };
+      const [oneKey, tenPages] = [await keptAfter('000000'), await keptAfter('000')];
+      expect(tenPages - oneKey).toBeLessThan(3 * 100 * valueBytes);
+    },
+  );
 });
