@@ -88,7 +88,6 @@ function panelCase(name: string, list: PanelList, endpoint: string, timeList: Ti
       },
     },
     peers: [
-      etcdList([...get, ...flags], readTotals),
       // Only this output has the columns of the panel.
       { ...etcdList([...get, '-owide', ...flags], readTotals), name: 'etcd-list -o wide' },
     ],

@@ -54,15 +54,24 @@ function askOracle(name: string, endpoint: string, bench: object): Side {
 const oracleRequests = (stderr: string): readonly unknown[] =>
   (lastLine(stderr) as { bench: { requests: unknown[] } }).bench.requests;
 
+const requestsInJson = (stderr: string): number =>
+  (lastLine(stderr) as { requests: number }).requests;
+
+const requestsInText = (stderr: string): number =>
+  Number(/· ([\d,]+) (?:request|stream)/.exec(stderr)?.[1]?.replaceAll(',', ''));
+
 interface List {
   readonly name: string;
   readonly labelSelector: string;
   /** 0 is one stream. */
   readonly limit: number;
   readonly output: Output;
+  /** Our command gets no flags for its pages, and so streams each one. */
+  readonly isDefault?: true;
 }
 
 const LISTS: readonly List[] = [
+  { name: 'all, no flags', labelSelector: '', limit: 500, output: 'name', isDefault: true },
   { name: '1 % by label, pages of 500', labelSelector: ONE_PERCENT, limit: 500, output: 'name' },
   { name: '1 % by label, stream', labelSelector: ONE_PERCENT, limit: 0, output: 'name' },
   { name: 'all, pages of 500', labelSelector: '', limit: 500, output: 'name' },
@@ -71,11 +80,11 @@ const LISTS: readonly List[] = [
 
 async function listCase(
   pods: number,
-  { name, labelSelector, limit, output }: List,
+  { name, labelSelector, limit, output, isDefault }: List,
   { endpoint }: RunningEtcd,
   dir: string,
 ): Promise<Case> {
-  const stream = limit === 0;
+  const stream = limit === 0 || isDefault === true;
   const where = { root: '/registry', resourcePrefix: '/pods/', key: '/pods/', recursive: true };
   const list = { ...where, stream, limit: String(limit), labelSelector };
   const store = (as: Output): Side =>
@@ -85,21 +94,21 @@ async function listCase(
     (countRequests: (stderr: string) => number): Answer =>
     async (file, stderr) =>
       `${await digests[output](file)}, in ${countRequests(stderr)} requests`;
-  const flags = [`--chunk-size=${limit}`, `--stream=${stream ? 'force' : 'off'}`, '--receipt=json'];
   const args = ['get', 'pods', '-l', labelSelector, '-o', output, `--endpoints=${endpoint}`];
+  const flags = [`--chunk-size=${limit}`, `--stream=${stream ? 'force' : 'off'}`, '--receipt=json'];
+  const ours = isDefault
+    ? etcdList(args, answer(requestsInText))
+    : etcdList([...args, ...flags], answer(requestsInJson));
   const get = ['get', '--prefix', '/registry/pods/', '--stream', '--command-timeout=10m'];
   const peers: Side[] = [
     { ...store(output), answer: answer((stderr) => oracleRequests(stderr).length) },
   ];
-  if (stream) {
+  if (limit === 0) {
     peers.push({ name: 'etcdctl', command: [etcdctl(), ...get, '--endpoints', endpoint] });
   }
   return {
     name: `${thousands(pods)} Pods: ${name}`,
-    ours: etcdList(
-      [...args, ...flags],
-      answer((stderr) => (lastLine(stderr) as { requests: number }).requests),
-    ),
+    ours,
     floor: askOracle('the same requests', endpoint, { requests }),
     peers,
   };
