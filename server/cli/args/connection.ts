@@ -207,7 +207,8 @@ export function connectionPlan(given: ConnectionFlags, env: Environment): Connec
   return plan;
 }
 
-const FROM_WHERE = 'set ETCDCTL_PASSWORD, use --password-file FILE, or leave it out to be asked';
+export const FROM_WHERE =
+  'set ETCDCTL_PASSWORD, use --password-file FILE, or leave it out to be asked';
 
 export const PASSWORD_REFUSED = `--password is refused: arguments show in process lists and shell history; ${FROM_WHERE}`;
 

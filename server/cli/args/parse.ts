@@ -35,6 +35,7 @@ import { recoverCommand } from './recover';
 import { resourcesCommand } from './resources';
 import { runCommand } from './run';
 import { serveCommand } from './serve';
+import { withoutStrayPassword } from './strayPassword';
 import { checkCommand, decodeCommand, encodeCommand } from './token';
 import { usageCommand } from './usage';
 import type { Plan } from './commandPlan';
@@ -57,6 +58,15 @@ export interface ParseOptions extends PlanOptions {
 
 /** Parses the command line into a plan to run, or a text to print. Throws `CliError` with exit code 2 if it is wrong. */
 export function parseArgs(argv: readonly string[], options: ParseOptions): Parsed {
+  try {
+    return parseWords(argv, options);
+  } catch (error) {
+    const commands = QUESTIONS.flatMap(([, names]) => names);
+    throw withoutStrayPassword(error, argv, commands);
+  }
+}
+
+function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
   const printed: string[] = [];
   const plans: Plan[] = [];
   const advise: Advise = (command) =>

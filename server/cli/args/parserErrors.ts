@@ -39,11 +39,14 @@ export function translateParserError(
 const quotedIn = ({ message }: CommanderError): string =>
   /'(.*)'/s.exec(message.split('\n(Did you mean')[0] ?? '')?.[1] ?? '';
 
+/** A flag without its value, which may be a password. A short flag needs no `=`, as in `-uroot:PASSWORD`. */
+const flagName = (given: string): string => /^(?:-[^-]|[^=]*)/.exec(given)?.[0] ?? '';
+
 /** Advice on an unknown flag, only for commands that read etcd. */
 function adviceFor(command: Command, given: string, advise: Advise): Error | undefined {
   if (!longFlags(command).includes('--endpoints')) return undefined;
 
-  const flag = given.split('=')[0] ?? given;
+  const flag = flagName(given);
   const advice = flagAdvice(command.name(), flag, advise);
   if (advice === undefined) return undefined;
 
@@ -76,7 +79,7 @@ function describeParserError(command: Command, error: CommanderError, advise: Ad
 }
 
 function unknownFlag(command: Command, given: string): string {
-  const flag = given.split('=')[0] ?? given;
+  const flag = flagName(given);
   if (command.name() === 'explain' && flag === '--revision') {
     return 'explain has no --revision: use --resource-version=N --resource-version-match=Exact';
   }
@@ -100,7 +103,9 @@ function unknownFlag(command: Command, given: string): string {
     return `unknown flag ${flag}: it belongs to ${all.join(' and ')}`;
   }
 
-  return `unknown flag ${flag}${didYouMean(nearest(flag, known, 1))}`;
+  // A long flag may lack one of its dashes.
+  const [typed = ''] = given.split('=', 1);
+  return `unknown flag ${flag}${didYouMean(nearest(typed, known, 1))}`;
 }
 
 function longFlags(command: Command): string[] {

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { parseArgs } from '#cli/args/parse';
+
+const parse = (line: string) => parseArgs(line.split(' '), { env: {}, version: '1', width: 100 });
+
+it.each([
+  'get pods web --user root Tulip7',
+  'get pods web --user=root Tulip7',
+  'get pods web --user root tulip.seven.x',
+  'get --prefix=/a --user root Tulip7',
+  'get pods -l a=b --user root Tulip=7',
+  'compare pods --user root Tulip7',
+  'explain pods web --user root Tulip7',
+  '--user root Tulip7 get pods',
+])('does not repeat the word after the user in %s', (line) => {
+  expect(() => parse(line)).toThrow(/^unexpected word after --user NAME: .*ETCDCTL_PASSWORD/);
+  expect(() => parse(line)).not.toThrow(/tulip/i);
+});
+
+it.each([
+  ['get pods -uroot:Tulip7', /^unknown flag -u; see/],
+  ['get pods -Auroot:Tulip7', /^unknown flag -u; see/],
+  ['-pTulip7 get pods', /^unknown flag -p; see/],
+  ['get pods -sroot:Tulip7@a', /^get has no -s: /],
+  ['get pods -endpoints=a', /^unknown flag -e; did you mean --endpoints\?/],
+])('names only the letter of the short flag in %s', (line, message) => {
+  expect(() => parse(line)).toThrow(message);
+});
+
+it.each([
+  ['--user root get pods --limt 5', 'unknown flag --limt'],
+  ['get --user root /registry/pods/ web', '"/registry/pods/" is a prefix'],
+  ['get pods --user root --limit x', '--limit: "x"'],
+  ['get pods --user root web extra', '"extra" is a second name'],
+])('keeps the error of %s', (line, message) => {
+  expect(() => parse(line)).toThrow(message);
+});
+
+it("takes an object's name after the user", () => {
+  expect(parse('get pods --user root web')).toMatchObject({ plan: { request: { name: 'web' } } });
+});
