@@ -1,7 +1,7 @@
 /** Reads the ports by which a monitor reaches a Service, and a Service its Pods. */
 import { scalarValue, stringValue, type YamlTree, type YamlValue } from '../../yaml/yamlTree';
 import { templatePath } from './roles';
-import type { DocumentObject, Port } from './summary';
+import type { DocumentObject, EndpointPort, Port } from './summary';
 
 const MAX_PORTS = 50;
 
@@ -50,9 +50,10 @@ class PortReader {
       target: this.text(item, target),
     });
     if (kind === 'Service') {
-      return this.items(value, 'spec.ports').map((item) =>
-        port(item, 'name', this.text(item, 'targetPort') ? 'targetPort' : 'port'),
-      );
+      return this.items(value, 'spec.ports').map((item) => ({
+        ...port(item, 'name', this.text(item, 'targetPort') ? 'targetPort' : 'port'),
+        servicePort: this.text(item, 'port'),
+      }));
     }
 
     if (kind === 'ServiceMonitor') {
@@ -69,19 +70,20 @@ class PortReader {
       .flatMap((container) => [
         ...this.items(container, 'ports').map((item) => port(item, 'name', 'containerPort')),
         // A container need not declare a port, and a probe shows that it listens there.
-        ...PROBES.map((path) => ({ name: '', target: this.text(container, path) })).filter(
-          ({ target }) => /^\d+$/.test(target),
-        ),
+        ...PROBES.map((path) => this.text(container, path))
+          .filter((target) => /^\d+$/.test(target))
+          .map((target): Port => ({ name: '', target, isUndeclared: true })),
       ]);
   }
 
   /** A relabeling cannot bring back a port that no Service has, so every endpoint counts. */
-  endpointPorts(monitor: YamlValue): NonNullable<PortSummary['endpointPorts']> {
+  endpointPorts(monitor: YamlValue): EndpointPort[] {
     const endpoints = this.items(monitor, 'spec.endpoints').slice(0, MAX_PORTS);
-    const ports = endpoints.flatMap((endpoint) => {
-      const name = this.text(endpoint, 'port');
-      const span = this.field(endpoint, 'port')?.span;
-      return span && name !== '' && PORT.test(name) ? { name, span } : [];
+    const ports = endpoints.flatMap((endpoint): EndpointPort | [] => {
+      const field = this.field(endpoint, 'port') ? 'port' : 'targetPort';
+      const value = this.text(endpoint, field);
+      const span = this.field(endpoint, field)?.span;
+      return span && value !== '' && PORT.test(value) ? { field, value, span } : [];
     });
     return this.isCertain ? ports : [];
   }

@@ -477,3 +477,47 @@ it('says that a workload must be recreated to change its selector', () => {
   expect(message(selecting(twice))).toContain('recreate');
   expect(check(selecting('matchLabels: {app: crat}'))[0]?.fixes).toEqual([]);
 });
+
+describe("a ServiceMonitor whose targetPort is a Service's port", () => {
+  const MAPPED = service('cart', 'name: web, port: 80, targetPort: http');
+  const BY_NUMBER = monitor('targetPort: 80');
+
+  it.each([
+    ['80', 'name: web, port: 80, targetPort: http', 'http'],
+    ['80', 'port: 80, targetPort: 8080', '8080'],
+    ['web', 'name: web, port: 80, targetPort: 8080', '8080'],
+  ])('is marked at %s if the Service has {%s}', (value, port, target) => {
+    const text = service('cart', port) + CART + monitor(`targetPort: ${value}`);
+    const [found, ...others] = check(text);
+    expect([found?.code, others]).toEqual(['selects-no-service', []]);
+    expect(text.slice(found?.span.start, found?.span.end)).toBe(value);
+    expect(found?.message).toMatch(`maps ${value} to port ${target} of Deployment cart`);
+  });
+
+  it.each<[string, Files]>([
+    ["it is the container's number", MAPPED + CART + monitor('targetPort: 8080')],
+    ["it is the container's name", MAPPED + CART + monitor('targetPort: http')],
+    ['the endpoint also has a port', MAPPED + CART + monitor('port: web, targetPort: 80')],
+    ['no Service has it, since a sidecar may', MAPPED + CART + monitor('targetPort: 15090')],
+    ['the Service passes it on', service('cart', 'port: 80') + CART + BY_NUMBER],
+    ['no file has the Pods', MAPPED + BY_NUMBER],
+    [
+      'a container declares it too',
+      MAPPED +
+        deployment('cart', APP, 'ports: [{name: http, containerPort: 8080}, {containerPort: 80}]') +
+        BY_NUMBER,
+    ],
+    [
+      'only a probe has the mapped port',
+      service('cart', 'port: 80, targetPort: 8080') +
+        deployment('cart', APP, 'readinessProbe: {tcpSocket: {port: 8080} }') +
+        BY_NUMBER,
+    ],
+    [
+      'a template fills in the port of other Pods',
+      MAPPED + CART + deployment('b', APP, 'ports: [{containerPort: {{ .port }} }]') + BY_NUMBER,
+    ],
+  ])('is not reported if %s', (_, files) => {
+    expect(codes(files)).not.toContain('selects-no-service');
+  });
+});
