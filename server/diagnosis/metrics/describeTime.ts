@@ -39,11 +39,17 @@ export function targetText(traffic: readonly Traffic[]): string {
     : kindsText(resource);
 }
 
-/** Each sender's share of all request time, the largest first. Skips watches and streams, which stay open. */
+/** The share of all request time for each name of `shapeText`, the largest first. Skips watches and streams, which stay open. */
 export function timeTaken(all: readonly Traffic[]): TimeTaken[] {
   const timed = all.filter(({ kind }) => kind === 'list' || kind === 'get' || kind === 'write');
   const allMs = totalMs(rowsOf(timed));
-  return groupsOf(timed, ({ sender }) => sender)
+
+  // The API server's own requests have another sender than its clients', but the same name.
+  return groupsOf(
+    groupsOf(timed, ({ sender }) => sender),
+    (traffic) => shapeText(traffic),
+  )
+    .map((senders) => senders.flat())
     .map((traffic) => ({ traffic, share: totalMs(rowsOf(traffic)) / allMs }))
     .filter(({ share }) => share > 0)
     .sort((a, b) => b.share - a.share);

@@ -109,6 +109,8 @@ export interface RequestRow extends Pick<MetricsFinding, 'server' | 'resource'> 
   readonly gets?: number | undefined;
   readonly writes?: number | undefined;
   readonly watches?: number | undefined;
+  /** Open at the time of the scrape. Undefined without that gauge. */
+  readonly openWatches?: number | undefined;
   /** Requests of any kind that got 5xx, 401, 403 or 429. */
   readonly errors: number;
   /** The input has no status codes, so `errors` is unknown. */

@@ -7,6 +7,7 @@ import type { RequestSample } from '#engine/scrape/requestsInFlight';
 import type { ServerHealth } from '#engine/scrape/serverHealth';
 import { serversOf } from '#engine/scrape/servers';
 import { increases, uptime } from '#engine/scrape/increases';
+import { openWatchesOf } from '#engine/scrape/openWatches';
 import { presentRoles, resourceLoads } from '#engine/scrape/resourceLoads';
 import { counted } from '#common/text/numbers';
 import { quietVerdict, statusOf } from '#diagnosis/questions/verdict';
@@ -144,9 +145,10 @@ function reportOnCounters(
     ...skippedLines([...newer, ...older]).map((sentence) => ({ sentence })),
     ...findScrapeBlindSpots(groups, period, isBalanced, options.usageCommand),
   ];
-  const rows = groups.flatMap((group) =>
-    group.loads.map((load) => resourceCosts(load, group.server)),
-  );
+  const rows = groups.flatMap((group) => {
+    const openOf = openWatchesOf(group.servers);
+    return group.loads.map((load) => resourceCosts(load, group.server, openOf(load.resource)));
+  });
   const newerServer = newerServerText(servers.map(({ version }) => version)) ?? '';
   const status = statusOf(findings.length, blindSpots, checked.health);
   return {

@@ -66,7 +66,7 @@ function resourceJson(row: ResourceRow) {
     ...figures(row, 'lists', 'bytesSent', 'seconds', 'rejected'),
     ...figures(row, 'initialEvents', 'initialBytes', 'scanned', 'fetched'),
     fetchedIsEstimate: row.isFetchedEstimated,
-    ...figures(row, 'returned', 'etcdRequests', 'stored'),
+    ...figures(row, 'returned', 'etcdRequests', 'stored', 'openWatches'),
     standsOut: row.standsOut,
   });
 }

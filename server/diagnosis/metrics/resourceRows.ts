@@ -31,6 +31,8 @@ export interface ResourceCosts extends Pick<
   readonly evaluatedPerReturned: CounterSum;
   /** Objects stored now. */
   readonly stored: CounterSum;
+  /** Watches that are open now. */
+  readonly openWatches: CounterSum;
 }
 
 export interface ResourceRow extends ResourceCosts {
@@ -38,7 +40,11 @@ export interface ResourceRow extends ResourceCosts {
   readonly standsOut: boolean;
 }
 
-export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts {
+export function resourceCosts(
+  load: ResourceLoad,
+  server: string,
+  openWatches?: number,
+): ResourceCosts {
   const { resource, api, own, stored } = load;
   const etcd = load.etcd?.clients ?? unread(load.counts.etcd);
   const cache = load.cache?.clients ?? unread(load.counts.cache);
@@ -64,6 +70,7 @@ export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts
     fetchedPerReturned: ratio(etcd.fetched, etcd.returned),
     evaluatedPerReturned: ratio(etcd.evaluated, etcd.returned),
     stored,
+    openWatches,
   };
 }
 
@@ -89,6 +96,7 @@ export const isUsed = (row: ResourceCosts): boolean =>
     row.scanned,
     row.fetched,
     row.etcdRequests,
+    row.openWatches,
   );
 
 const SORT_VALUES: Readonly<Record<MetricsSort, (row: ResourceCosts) => CounterSum>> = {

@@ -14,7 +14,7 @@ import {
   type ColumnOf,
 } from '#protocol/reportLayout/table';
 import { MAX_SHOWN_FINDINGS } from './findings';
-import { firstFigure, requestRanking } from './requestTable';
+import { firstFigure, openWatchesColumn, requestRanking } from './requestTable';
 import { allBytes, isUsed, type ResourceRow } from './resourceRows';
 import type { MetricsFinding, MetricsFindingKind } from './model';
 import type { MetricsReport } from './reportModel';
@@ -61,7 +61,7 @@ export function resourceTable(
     top === undefined ? resources.filter(standsOut).filter(isUsed) : resources.slice(0, top);
   return tableOf(rows, {
     title: 'Resources',
-    columns: COLUMNS,
+    columns: [...COLUMNS, ...openWatchesColumn(resources)],
     more: resources.length - rows.length,
     item: (row) => ({
       resource: RESOURCE_NAME.test(row.resource) ? row.resource : null,

@@ -17,6 +17,14 @@ export function openWatches(servers: readonly ServerScrape[]): Map<string, numbe
   return open;
 }
 
+/** Looks up the open watches of a resource. They are unknown if the servers' gauge has no watch at all. */
+export function openWatchesOf(
+  servers: readonly ServerScrape[],
+): (resource: string) => number | undefined {
+  const open = openWatches(servers);
+  return (resource) => (open.size > 0 ? (open.get(resource) ?? 0) : undefined);
+}
+
 /** How many more watches are open than in the same processes' older scrapes, by `PLURAL.GROUP`. */
 export function addedWatches(
   servers: readonly ServerScrape[],

@@ -102,7 +102,7 @@ export const FIELDS = {
     verdict: 'headline',
     servers: 'name version labels startedAt at lines',
     'servers.lines': 'first last',
-    resources: `resource lists bytesSent seconds rejected initialEvents initialBytes scanned fetched
+    resources: `resource openWatches lists bytesSent seconds rejected initialEvents initialBytes scanned fetched
       fetchedIsEstimate returned etcdRequests stored standsOut`,
   },
 

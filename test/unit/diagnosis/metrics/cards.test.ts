@@ -84,3 +84,47 @@ apiserver_request_duration_seconds_sum{${labels}} ${n * count * seconds}
   expect(card?.basis).toBe('guessed');
   expect(card?.figures.at(-1)).toBe('gets of ConfigMaps took 57 % of the time');
 });
+
+it("names the writes of a resource once, also if some are the API server's own", () => {
+  const series = (verb: string, resource: string, seconds: number): string => {
+    const labels = `group="",resource="${resource}",verb="${verb}"`;
+    return `apiserver_request_total{code="200",${labels}} 10
+apiserver_request_duration_seconds_count{${labels}} 10
+apiserver_request_duration_seconds_sum{${labels}} ${seconds}
+`;
+  };
+
+  const text =
+    series('PUT', 'secrets', 0.03) +
+    series('POST', 'secrets', 0.03) +
+    series('GET', 'pods', 0.04) +
+    'apiserver_selfrequest_total{group="",resource="secrets",verb="PUT"} 10\n';
+  expect(metricsReport([read(text)], [], options).verdict.headline).toContain(
+    'Writes of Secrets took 60 % of the time and gets of Pods 40 %.',
+  );
+});
+
+it('shows the open watches beside those that ended, if the scrape has their gauge', () => {
+  const scrape = (count: number, gauge: string) =>
+    read(`apiserver_request_total{code="200",group="",resource="secrets",verb="WATCH"} 7
+apiserver_request_total{code="500",group="",resource="secrets",verb="PUT"} ${count}
+apiserver_storage_objects{resource="secrets"} 3
+apiserver_storage_list_total{resource="secrets"} 0
+${gauge}`);
+  const reportWith = (gauge: string) =>
+    metricsReport([scrape(900, gauge)], [scrape(1, gauge)], options);
+  const lastColumns = (gauge: string) =>
+    describeMetrics(reportWith(gauge), { isVerbose: true })
+      .tables.slice(0, 2)
+      .map(({ columns, rows }) => [columns.at(-1)?.header, rows[0]?.cells.at(-1)?.text]);
+  const open = 'apiserver_longrunning_requests{group="",resource="secrets",verb="WATCH"} 64\n';
+
+  expect(lastColumns(open)).toEqual([
+    ['Open watches', '64'],
+    ['Open watches', '64'],
+  ]);
+  expect(JSON.parse(reportJson(reportWith(open)))).toMatchObject({
+    resources: [{ resource: 'secrets', openWatches: 64 }],
+  });
+  expect(lastColumns('').flat()).not.toContain('Open watches');
+});
