@@ -37,7 +37,8 @@ export function checkHealth(
   scale = 1,
 ): HealthCheck[] {
   const traffic = input.traffic.filter(({ isSlowOnly }) => isSlowOnly !== true);
-  const symptoms = causes.flatMap(symptomsOf);
+  const own = new Set(input.traffic);
+  const symptoms = causes.flatMap(symptomsOf).flatMap((each) => partOf(each, own));
   const rows = [...rowsOf(traffic), ...otherRows];
   const recounted = symptoms.map((each) => ({ ...each, meanMs: slowMeanMs(each, input) }));
   const checks = [checkSpeed(traffic, recounted)];
@@ -86,6 +87,15 @@ export function checkHealth(
   }
 
   return checks;
+}
+
+/** The part of a symptom that this traffic suffered, which may be that of one caller. */
+function partOf(symptom: Symptom, own: ReadonlySet<Traffic>): Symptom | [] {
+  const [first, ...others] = symptom.affected.filter(({ traffic }) => own.has(traffic));
+  if (first === undefined) return [];
+
+  const affected = [first, ...others] as const;
+  return { ...symptom, affected, rows: affected.flatMap(({ rows }) => rows) };
 }
 
 /** Counts Kubernetes' own refusals in a terminating namespace, unless a finding is about them. */

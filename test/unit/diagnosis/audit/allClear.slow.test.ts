@@ -117,3 +117,29 @@ describe('the recording of an incident', () => {
     120_000,
   );
 });
+
+describe('the health line of one caller', () => {
+  const gets = (program: string, more: Partial<Habit> = {}): Habit => ({
+    program,
+    request: `get /api/v1/namespaces/shop/services/${program}`,
+    to: 300,
+    every: 0.5,
+    ms: 4,
+    ...more,
+  });
+  const troubleOf = async (other: Partial<Habit>, caller: string): Promise<string> => {
+    const habits = [...atRest(300), gets('wren'), gets('magpie', other)];
+    const { report } = await auditHabits(habits, { caller });
+    const checks = report.health.filter(({ status }) => status !== 'healthy');
+    return checks.map(({ text }) => text).join('; ');
+  };
+
+  it.each<[Partial<Habit>, RegExp]>([
+    [{ more: { code: 403 } }, /denied with 401 or 403 \(100 %\)/],
+    [{ more: { code: 500 } }, /failed \(100 %\)/],
+    [{ from: 150, ms: 5000 }, /latency 5/],
+  ])("has that caller's trouble, and no other's: %j", async (other, trouble) => {
+    expect(await troubleOf(other, 'magpie')).toMatch(trouble);
+    expect(await troubleOf(other, 'wren')).toBe('');
+  });
+});
