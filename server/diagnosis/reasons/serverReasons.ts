@@ -5,13 +5,23 @@ import type { Reason } from './model';
 export const SERVER_REASONS: readonly Reason[] = [
   // The server's own reads come first: they quote errors that otherwise point to a client.
   {
+    id: 'cache-ahead',
+    fault: 'watchCache',
+    // The check asks etcd for the revision that the cache has.
+    line: /Cache consistency check error(?!.{0,40}cache digest).{0,600}?Too large resource version: \d+, current: (\d+)/,
+    minCount: 1,
+    title: (name) => `etcd is ${name && `at revision ${name}, `}behind the watch cache`,
+    meaning:
+      'etcd went back, as after a restore. The API server still serves what it cached before, and can miss new changes.',
+    advice: 'Restart every API server, which fills its cache again.',
+  },
+  {
     id: 'cache-check-fails',
     fault: 'watchCache',
     line: /Cache consistency check error(?:.{0,600}?\bresource"?[=:] ?"([\w.-]+)")?/,
     details: [[/message larger than max|message too large/, "etcd's reply is too large"]],
     title: (name) => `the server cannot check its ${name || 'watch'} cache`,
-    meaning:
-      'It compares the cache with etcd for itself, and no client asked. The error does not say that they differ.',
+    meaning: 'It compares the cache with etcd for itself, and no client asked.',
     advice: 'If it repeats, check etcd. "etcd-list usage" shows whether the resource is large.',
   },
   {

@@ -43,7 +43,9 @@ export function noSavingText(
 export function fewerRowsText(ways: readonly CheaperWay[]): string | undefined {
   const dropsRows = ({ name, namespace }: CheaperWay): boolean =>
     name === 'indexedField' || (name === 'oneNamespace' && namespace === undefined);
-  return ways.length > 0 && ways.every(dropsRows) ? 'No advice here keeps all rows.' : undefined;
+  return ways.length > 0 && ways.every(dropsRows)
+    ? 'Each of these ways narrows the list.'
+    : undefined;
 }
 
 /** Whether a client lists a whole range, and could watch it instead. */

@@ -443,3 +443,11 @@ it('ranks the list that returns more first, if two scan as much', async () => {
   expect(stdout).toMatch(/Most scanned: line 2,/);
   expect(stdout).toContain('a selector has a variable, so the rows are not counted');
 });
+
+it('gives no reason for a command that a function from another file may run', async () => {
+  const script = ['#!/bin/sh', '. ./env.sh', 'k get pods -l app=web'];
+  expect((await explain(script)).stdout).toContain('No price\n  Line 3.\n');
+  expect(answersOf(await explain(script, '-o', 'json'))).toEqual([
+    { line: 3, answer: 'This line has no price.' },
+  ]);
+});

@@ -91,7 +91,8 @@ describe('get --watch', () => {
   });
 
   describe('from a revision far back', () => {
-    const COST = 'etcd must read 5,001 revisions of all keys, which can block its writes';
+    const COST =
+      'etcd must read 5,001 revisions of all keys, of unknown size, which can block its writes if they are large';
     const EVERY_CHANGE = ['secret/a', 'secret/a'];
 
     async function watchFarBack(flags: readonly string[], answer?: boolean) {
@@ -125,7 +126,7 @@ describe('get --watch', () => {
     it('lists again after a no', async () => {
       const { lines, stderr } = await watchFarBack([], false);
       await expect.poll(stderr, PATIENT).toMatch(/410 Gone.*watching again/s);
-      expect(stderr()).toContain(`410 Gone: to catch up, ${COST} for seconds. Listing again`);
+      expect(stderr()).toContain(`410 Gone: to catch up, ${COST}. Listing again`);
       expect(lines()).toEqual(['secret/a']);
     });
 

@@ -28,7 +28,7 @@ export interface ScriptRequest extends Explained {
 
 export interface Unpriced {
   readonly line: number;
-  readonly whyNot: string;
+  readonly whyNot?: string;
   readonly listsEvents?: true;
   readonly isComment?: true;
 }

@@ -46,7 +46,8 @@ interface UnpricedList extends OtherList {
 
 interface Mention {
   readonly line: number;
-  readonly whyNot: string;
+  /** Absent if the script does not show it: a function from another file may run the command. */
+  readonly whyNot?: string;
   readonly isComment?: true;
 }
 
@@ -254,6 +255,5 @@ function whyOnlyMentioned(
 
   const { text, start } = lines.lineAround(offset);
   const isComment = /(?:^|[\s@])#/.test(text.slice(0, offset - start));
-  if (isComment) return { whyNot: 'it is in a comment', isComment };
-  return { whyNot: 'it is only text, or another program runs it' };
+  return isComment ? { whyNot: 'it is in a comment', isComment } : {};
 }

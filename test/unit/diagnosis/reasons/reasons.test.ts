@@ -149,6 +149,7 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['several-autoscalers', '', line('  ScalingActive  False   AmbiguousSelector')],
   ['cache-stalled', '61', line('"Error getting keys" err="Timeout: Too large resource version: 70, current: 61"')],
   ['cache-differs', 'pods', line('E0302 delegator.go:345] "Cache consistency check failed" group="" resource="pods" resourceVersion="7001" etcdDigest="1a2b" cacheDigest="8b7a"')],
+  ['cache-ahead', '61', line('"Cache consistency check error" err="failed calculating etcd digest: Timeout: Too large resource version: 70, current: 61" group="" resource="nests"')],
   ['cache-check-fails', 'nests', line('"Cache consistency check error" err="failed calculating cache digest: Timeout: Too large resource version: 70, current: 61" group="" resource="nests"')],
   ['flow-control', '', line('Waited for 1.0s, retries: 1, retry-after: 1s - retry-reason: due to server-side throttling, FlowSchema UID: "f" - request: GET:https://10.0.0.1/api')],
   ['flow-control', '', status(429, '/api/v1/pods')],

@@ -58,10 +58,11 @@ describe('if nothing saves keys', () => {
     expect(summaryOf(uri, more, known).noSaving).toBeUndefined();
   });
 
-  it('is only that no advice keeps the rows, if a cached list could ask for fewer', () => {
-    expect(summaryOf('pods?limit=500', KUBECTL, RARE).fewerRows).toBe(
-      'No advice here keeps all rows.',
-    );
+  it('is not said if a cached list could ask for fewer rows', () => {
+    expect(summaryOf('pods?limit=500', KUBECTL, RARE)).toMatchObject({
+      noSaving: undefined,
+      fewerRows: 'Each of these ways narrows the list.',
+    });
   });
 
   it.each<[string, string, string, KnownObjects]>([

@@ -286,6 +286,7 @@ it('names the lines that only mention kubectl get', () => {
   expect(gets).toMatchObject([{ line: 2, written: 'kubectl get nodes' }]);
   expect(mentions.map(({ line }) => line)).toEqual([1, 2, 3, 5, 8]);
   expect(mentions[0]?.whyNot).toBe('it is in a comment');
+  expect(mentions.at(-1)).toEqual({ line: 8 });
 });
 
 it('reads the recipes and variables of a Makefile', () => {
