@@ -118,6 +118,7 @@ describe('a paste', () => {
     'time kubectl get pods -n shop',
     'watch -n 2 kubectl get pods -n shop',
     'timeout 30 sudo -E env kubectl get pods -n shop',
+    'time kubectl get pods -n shop',
     'kubectl get pods -n shop\nerror: the kettle is cold',
     'time k get pods -n shop',
     '```sh\n  me@box:~$ watch kubectl get pods -n shop\n```',

@@ -21,7 +21,7 @@ export function pagingOf(
   if (asked === undefined) return 'one';
   if (hasLimit(limit ?? '')) return 'toEnd';
 
-  const message = 'Has no effect without a limit: everything is read at once.';
+  const message = 'Following pages has no effect without a limit: everything is read at once.';
   diagnostics.push(diagnostic('no-effect', message, asked));
   return 'one';
 }

@@ -250,7 +250,7 @@ class FieldParser {
     const hint = names[0] === undefined ? '' : ` Did you mean ${names[0]}?`;
     const message = `Unknown field "${cellText(name)}": it has no effect.${hint}`;
     this.diagnostics.push(
-      withReason('unknownField', diagnostic('no-effect', message, span, fixes)),
+      withReason('droppedOption', diagnostic('no-effect', message, span, fixes)),
     );
   }
 

@@ -62,7 +62,11 @@ describe('a pasted request', () => {
     ['GET /api/v1/pods?labelselector=a', [expect.stringContaining('"labelselector"') as string]],
     ['kubectl get pods -A -o wide --show-labels', undefined],
     ['k get pods -A -l k=v', undefined],
-    ['k get pods -A | grep web', undefined],
+    ['k get pods -A | grep web', ['Only the command before | is run: the rest has no effect.']],
+    ['kubectl get pods -n a -n b', [expect.stringMatching(/^Duplicate flag/) as string]],
+    ['list pods --follow', [expect.stringMatching(/^Following pages has no effect/) as string]],
+    ['GET /api/v1/pods?limit=1&limit=2', ['Duplicate limit: the API server uses the first one.']],
+    ['k get pods -A\nk get services -n web | grep a', [dropped]],
     ['$ k get pods -A', undefined],
     ['k get pods -A\nk get services -n web', [dropped]],
     ['kubectl get pods -A; k get services -n web', [dropped]],
@@ -89,6 +93,33 @@ describe('a pasted request', () => {
     const answer = JSON.stringify(await paste(text));
     expect(answer).toMatch(/problem|warnings/);
     expect(answer).not.toMatch(/query file/i);
+  });
+
+  it.each([
+    'time kubectl get pods -n web',
+    'ada@box:~$ time kubectl get pods -n web',
+    '~/src/shop on main ❯ kubectl get pods -n web',
+    '12:04 (⎈ prod) ~ $ kubectl get pods -n web\nNAME   READY\ncart   1/1',
+    '➜  shop git:(main) $ k get pods -n web',
+    'shop main ❯ watch kubectl get pods -n web',
+    '# an old one: $ kubectl get nodes\nkubectl get pods -n web',
+    '# first $ kubectx prod\nkubectl get pods -n web',
+  ])('is found in %j', async (text) => {
+    const pasted = await paste(text);
+    expect(pasted).toMatchObject({ query: { resource: 'pods', namespace: 'web' } });
+    expect(pasted).not.toHaveProperty('warnings');
+  });
+
+  it.each([
+    'kubectx prod && kubectl get pods',
+    'kubectx prod\nkubectl get pods',
+    '~/shop on main ❯ kubectx prod\n~/shop on main ❯ kubectl get pods',
+    '12:04 ~ $ export KUBECONFIG=prod\n12:05 ~ $ kubectl get pods',
+  ])('is refused after a switch, in words for the panel: %j', async (text) => {
+    expect(await paste(text)).toEqual({
+      problem:
+        'It changes the cluster or namespace: choose that one in the panel, and paste only the command.',
+    });
   });
 
   it('does not take the variable $k for the alias', async () => {

@@ -211,7 +211,7 @@ describe('kubectl get', () => {
     ['kubectl get pods -A && kubectl get svc', '&', 'kubectl get pods -A'],
     ['kubectl get pods -A -l app=x; kubectl get svc', ';', 'kubectl get pods -A -l app=x'],
   ])('rejects a second command on the line: %s', (text, at, kept) => {
-    const message = `This line does not run, since a query is one command: remove everything from ${at} on.`;
+    const message = `This text does not run, since a query is one command: remove everything from ${at} on.`;
     expect(faults(text)).toEqual([['query', at, message]]);
     expect(request(text)).toBeUndefined();
     expect(fixed(text, 'Remove')).toBe(kept);
@@ -225,7 +225,7 @@ describe('kubectl get', () => {
     ['kubectl get pods -A > out.txt', '>', 'kubectl get pods -A'],
     ['list pods -l app=a|grep x', '|', 'list pods -l app=a'],
   ])('runs a command whose output is piped or redirected: %s', (text, at, kept) => {
-    const message = `Only the command before ${at} is run: remove the rest.`;
+    const message = `Only the command before ${at} is run: the rest has no effect.`;
     expect(faults(text).filter(([code]) => code !== 'idle-flag')).toEqual([
       ['no-effect', at, message],
     ]);

@@ -263,7 +263,7 @@ list nodes --limit 5 --continue {{b.continue}}`;
 
   const curl = 'curl https://h/api/v1/pods';
   const skipped = (query: string) =>
-    found(query).filter(([, , message]) => message?.startsWith('This command is not run'));
+    found(query).filter(([, , message]) => message?.startsWith('A command after a curl'));
 
   it.each([
     [curl, 'kubectl get nodes'],
