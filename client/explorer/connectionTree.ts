@@ -9,7 +9,7 @@ import { failureOfRequest } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import { connectionNodes, isUncounted, resourceNodes, keyNodes, partialNodes } from './nodes';
-import type { ConnectionNode, ExplorerNode, StoredNode } from './nodes';
+import type { ConnectionNode, ExplorerNode, MessageNode, StoredNode } from './nodes';
 import {
   connectionItem,
   connectItem,
@@ -37,6 +37,11 @@ interface StoredRead {
 
 /** More samples at once would leave a list too little of a slow link. */
 const SIZED_AT_ONCE = 13;
+
+function failureNode(error: unknown): MessageNode {
+  const { sentence: text, replacedSnapshot } = failureOfRequest(error);
+  return { kind: 'message', text, ...(replacedSnapshot && { replacedSnapshot }) };
+}
 
 export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   private readonly changed = new EventEmitter<ExplorerNode | undefined>();
@@ -192,7 +197,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     } catch (error) {
       // Read again the next time the node is expanded.
       if (this.stored === read) this.stored = undefined;
-      return [{ kind: 'message', text: failureOfRequest(error).sentence, failed: source }];
+      return [{ ...failureNode(error), failed: source }];
     }
   }
 
@@ -250,7 +255,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const isDamaged = status.state === 'connected' && status.damage !== undefined;
     return this.setup.lsp.request('etcdList/keyLevel', { prefix, handle }).then(
       (level) => keyNodes(level, isDamaged),
-      (error: unknown) => [{ kind: 'message', text: failureOfRequest(error).sentence }],
+      (error: unknown) => [failureNode(error)],
     );
   }
 
@@ -293,7 +298,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       if (!found.truncated) return nodes;
       return [...nodes, { kind: 'message', text: 'There are more namespaces.' }];
     } catch (error) {
-      return [{ kind: 'message', text: failureOfRequest(error).sentence }];
+      return [failureNode(error)];
     }
   }
 }

@@ -63,6 +63,8 @@ export interface MessageNode {
   readonly text: string;
   /** The source that failed. */
   readonly failed?: SourceId;
+  /** The path of the snapshot, if it must be opened again. */
+  readonly replacedSnapshot?: string;
   /** The rows beside it are only a part, and more are being read. */
   readonly isBusy?: true;
 }
@@ -248,7 +250,10 @@ export function keyNodes(level: KeyLevel, isDamaged: boolean): ExplorerNode[] {
  */
 export function storedTexts(node: StoredNode): { label: string; description: string } {
   const { kind, resource, namespace, keys, bytes } = node;
-  const figures = keys === undefined ? [] : [thousands(keys)];
+
+  // A source without keys is an API server, which counts its objects only now and then.
+  const mark = node.prefix === '' ? '~' : '';
+  const figures = keys === undefined ? [] : [mark + thousands(keys)];
   if (bytes !== undefined && keys !== 0) figures.push(`~${bytesText(bytes)}`);
   if (kind === 'prefix' || kind === 'key') {
     const lastPart = node.isGrant ? node.prefix : node.prefix.replace(/^.+\/(?=.)/, '');

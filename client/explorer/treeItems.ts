@@ -1,8 +1,9 @@
 /** How each row of the Connections view looks, and what a click on it does. */
-import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
+import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, Uri } from 'vscode';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { cellText, plainText } from '#common/text/escape';
 import { timeText } from '#common/text/time';
+import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { commands, settingIn } from '#protocol/names';
 import { CONTEXT_KIND, sourceIcon, sourceKey } from '../connections/knownSource';
 import { storedTexts } from './nodes';
@@ -97,14 +98,18 @@ export function storedItem(node: StoredNode): TreeItem {
   return item;
 }
 
-export function messageItem({ text: sentence, failed, isBusy }: MessageNode): TreeItem {
+export function messageItem(node: MessageNode): TreeItem {
+  const { text: sentence, failed, replacedSnapshot, isBusy } = node;
   const text = sentence.replace(/\s+/g, ' ');
   const item = new TreeItem(text, None);
   item.tooltip = text;
   const icon = failed === undefined ? 'info' : 'warning';
   item.iconPath = new ThemeIcon(isBusy ? 'loading~spin' : icon);
   const setting = settingIn(text);
-  if (failed?.kind === 'etcd') {
+  if (replacedSnapshot !== undefined) {
+    const file = Uri.file(replacedSnapshot);
+    item.command = { command: commands.openSnapshot, title: REOPEN_SNAPSHOT, arguments: [file] };
+  } else if (failed?.kind === 'etcd') {
     const title = 'Diagnose connection';
     item.command = { command: commands.diagnoseConnection, title, arguments: [{ source: failed }] };
   } else if (setting !== undefined) {

@@ -5,7 +5,7 @@ import { EtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
 import { describeFailure } from '#engine/notices/describeFailure';
 import type { Remedies } from '#engine/notices/remedies';
 import { FailureError, type Failure, type FailureCode } from '#protocol/messages/errors';
-import { SnapshotFileError } from '#engine/sources/snapshot/errors';
+import { SnapshotChangedError, SnapshotFileError } from '#engine/sources/snapshot/errors';
 import { SETTING_REMEDIES } from './remedies';
 
 /** The parameters of a request are not what the protocol says. */
@@ -60,12 +60,21 @@ const isAbort = (error: unknown): boolean =>
   error instanceof Error &&
   (error.cause === undefined ? error.name === 'AbortError' : isAbort(error.cause));
 
+/** The path of the open snapshot, if its being overwritten caused the error. */
+function changedSnapshot(error: unknown): string | undefined {
+  if (error instanceof SnapshotChangedError) return error.path;
+  return error instanceof Error ? changedSnapshot(error.cause) : undefined;
+}
+
 export function failureOf(error: unknown, remedies: Remedies = SETTING_REMEDIES): Failure {
   if (error instanceof FailureError) return error.failure;
   if (error instanceof LoginCancelledError) return cancelled('Login cancelled.').failure;
 
   const { failure } = describeFailure(error, remedies);
   if (failure.code === 'internal' && isAbort(error)) return cancelled().failure;
+
+  const replacedSnapshot = changedSnapshot(error);
+  if (replacedSnapshot !== undefined) return { ...failure, replacedSnapshot };
 
   const canSkipDamage = error instanceof SnapshotFileError && error.canSkip;
   return canSkipDamage ? { ...failure, canSkipDamage } : failure;

@@ -92,7 +92,7 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
     await treeRow(code, /^shop EKS/)
       .getByText('shop', { exact: true })
       .click();
-    await treeRow(code, /^pods 1,200 · ~6\.0 MB/).click();
+    await treeRow(code, /^pods ~1,200 · ~6\.0 MB/).click();
     await (await ListPanel.find(code)).frame.getByText('checkout-1').waitFor();
     expect(await code.page.getByRole('tab', { name: /^Overview/ }).count()).toBe(0);
     const tooltip = await statusTooltip(code, onContext, /Last checked at/);

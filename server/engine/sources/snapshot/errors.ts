@@ -11,6 +11,14 @@ export class UnusableSnapshotError extends Error {
   override readonly name = 'UnusableSnapshotError';
 }
 
+/** The cause of a failed read if the open file was overwritten. */
+export class SnapshotChangedError extends Error {
+  override readonly name = 'SnapshotChangedError';
+  constructor(readonly path: string) {
+    super('the file was overwritten');
+  }
+}
+
 /** A snapshot cannot be opened. The cause is an error above, of an archive, or of the file system. */
 export class SnapshotFileError extends Error {
   override readonly name = 'SnapshotFileError';

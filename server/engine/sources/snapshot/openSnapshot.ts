@@ -78,7 +78,17 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
     const size = fileSize > file.neededBytes + HASH_BYTES ? file.neededBytes : fileSize;
     const { byteBudget, clock } = how;
     const name = basename(path);
-    return new SnapshotReader({ fd, name, size, state, health, ...checks, byteBudget, clock });
+    return new SnapshotReader({
+      fd,
+      path,
+      name,
+      size,
+      state,
+      health,
+      ...checks,
+      byteBudget,
+      clock,
+    });
   } catch (error) {
     closeSync(fd);
     throw error;

@@ -22,7 +22,7 @@ import { keyValue } from '#engine/etcd/rpc/codecs';
 import type { SnapshotHealth } from '#protocol/connections/snapshotHealth';
 import { keyBounds } from '../history/keyPlaces';
 import type { PageFilter } from './boltFile';
-import { BoltError, UnusableSnapshotError } from './errors';
+import { BoltError, SnapshotChangedError, UnusableSnapshotError } from './errors';
 import { FILE_CHANGED, sameHistoryCheck } from './fileChanges';
 import {
   findWrite,
@@ -42,6 +42,8 @@ const KEYS_PER_TURN = 1024;
 
 export interface SnapshotSource {
   readonly fd: number;
+  /** As the user gave it. */
+  readonly path: string;
   /** For messages and receipts. */
   readonly name: string;
   readonly size: number;
@@ -264,7 +266,7 @@ export class SnapshotReader implements EtcdReader {
   private checkUnchanged(): void {
     if (this.isClosed || this.source.isSameFile() || this.isSameHistory?.()) return;
 
-    throw this.error(FILE_CHANGED);
+    throw this.changedError();
   }
 
   private checked<T>(read: () => T): T {
@@ -314,7 +316,7 @@ export class SnapshotReader implements EtcdReader {
 
       // A newer revision or another key at this offset means that the file was overwritten.
       const isLater = kv.modRevision > this.source.state.revision && !this.source.isSameFile();
-      if (isLater || latin1(kv.key) !== key) throw this.error(FILE_CHANGED);
+      if (isLater || latin1(kv.key) !== key) throw this.changedError();
       if (kv.modRevision < minModRevision) continue;
 
       kvs.push(keysOnly === true ? { ...kv, value: new Uint8Array(0) } : kv);
@@ -328,12 +330,14 @@ export class SnapshotReader implements EtcdReader {
   private valueAt({ offset, length }: ValuePlace): KeyValue {
     this.checkOpen();
     const bytes = new Uint8Array(length);
-    if (readSync(this.source.fd, bytes, 0, length, offset) < length) throw this.error(FILE_CHANGED);
+    if (readSync(this.source.fd, bytes, 0, length, offset) < length) throw this.changedError();
 
     try {
       return keyValue.decode(bytes);
     } catch {
-      throw this.error(this.source.isSameFile() ? 'a value in the file is damaged' : FILE_CHANGED);
+      throw this.source.isSameFile()
+        ? this.error('a value in the file is damaged')
+        : this.changedError();
     }
   }
 
@@ -349,6 +353,10 @@ export class SnapshotReader implements EtcdReader {
     const message = `the reply is larger than ${this.byteBudget} bytes`;
     const replySize = { limitBytes: this.byteBudget };
     return this.error(message).with({ code: 'replyTooLarge', replySize });
+  }
+
+  private changedError(): EtcdError {
+    return this.error(FILE_CHANGED).with({ cause: new SnapshotChangedError(this.source.path) });
   }
 
   private error(message: string): EtcdError {

@@ -1,6 +1,7 @@
 import { setImmediate as settle } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import { ConnectionTree } from '#client/explorer/connectionTree';
+import { FailureError } from '#protocol/messages/errors';
 import type { ExplorerNode, StoredNode } from '#client/explorer/nodes';
 import { Emitter } from '#client/common/emitter';
 import type { StatusFacts } from '#client/status/statusText';
@@ -143,6 +144,17 @@ it('shows why a connection failed, with its diagnosis one click away', async () 
   });
 });
 
+it('opens a replaced snapshot again at a click on the row that says so', async () => {
+  const failure = { code: 'etcd', sentence: 'Open it again.', replacedSnapshot: '/a.db' } as const;
+  const { tree, lsp } = setup({ ...connected, source: eks });
+  lsp.answers['etcdList/storedResources'] = () => Promise.reject(new FailureError(failure));
+  const [, open] = await tree.getChildren();
+  expect(tree.getTreeItem(await first(tree, open)).command).toMatchObject({
+    command: 'etcdList.openSnapshot',
+    arguments: [{ fsPath: '/a.db' }],
+  });
+});
+
 it('shows the counts of a source without keys, and asks for no sizes or namespaces', async () => {
   const { tree, lsp, connections } = setup({
     ...connected,
@@ -152,7 +164,7 @@ it('shows the counts of a source without keys, and asks for no sizes or namespac
   const [, open] = await tree.getChildren();
   expect(tree.getTreeItem(await first(tree, open))).toMatchObject({
     label: 'pods',
-    description: '7',
+    description: '~7',
     collapsibleState: 0,
     contextValue: 'stored.resource',
     command: { command: 'etcdList.listStored' },

@@ -4,8 +4,9 @@ import { Explorer } from '#client/explorer/explorer';
 import type { GivenQuery } from '#client/panel/bridge';
 import { takeHandle } from '#protocol/messages/handle';
 import { commands } from '#protocol/names';
+import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { connected } from '../support';
+import { connected, query, total } from '../support';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
 vi.mock('#client/explorer/connectionTree', () => ({ ConnectionTree: vi.fn() }));
@@ -20,19 +21,33 @@ const pods = { resource: 'pods', namespace: '' };
 
 function setup(status: ConnectionStatus) {
   const handles: unknown[] = [];
+  const showPast = vi.fn();
   const explorer = new Explorer({
     lsp: { clientLists: new Emitter() },
     status: { status, trusted: true },
-    connections: { ensureOpen: () => Promise.resolve(demo) },
-    panel: { runQuery: ({ handle }: GivenQuery) => handles.push(handle) },
+    connections: {
+      ensureOpen: () => Promise.resolve(demo),
+      isGone: ({ id }: SourceId) => id === 'gone',
+    },
+    panel: { runQuery: ({ handle }: GivenQuery) => handles.push(handle), showPast },
   } as never);
-  return { explorer, handles };
+  return { explorer, handles, showPast };
 }
 
 it('lists on the open connection', async () => {
   const { explorer, handles } = setup(connected);
   await explorer.list(pods);
   expect(handles).toEqual([takeHandle(connected)]);
+});
+
+it.each([
+  ['prod', 1, 0],
+  ['gone', 0, 1],
+])('runs a recent list of %s again only if that connection exists', async (id, runs, shown) => {
+  const { explorer, handles, showPast } = setup(connected);
+  const entry = { at: 1, connection: id, source: { kind: 'etcd', id }, query, requests: [], total };
+  await explorer.handlers()[commands.runAgain](entry);
+  expect([handles.length, showPast.mock.calls.length]).toEqual([runs, shown]);
 });
 
 it('lists nothing if the user declines to connect', async () => {

@@ -53,6 +53,9 @@ it('asks to open an overwritten snapshot again, and then reads the new one', asy
   writeFileSync(params.path, readFileSync(path));
   const { failure } = await list(client, { skipUnreadable: true });
   expect(failure?.sentence).toContain('open it again');
+  expect(failure?.replacedSnapshot).toBe(params.path);
+  const ofSideBar = await refusalOf(client.request('etcdList/storedResources', null));
+  expect(ofSideBar.failure.replacedSnapshot).toBe(params.path);
   expect(await client.request('etcdList/connectSnapshot', params)).toMatchObject({
     name: params.name,
   });
