@@ -37,6 +37,19 @@ it.each([
   });
 });
 
+it.each([
+  ['cut', true],
+  ['refused', false],
+])('after a list that was %s, is unreachable: %s', async (pods, isUnreachable) => {
+  const { client, state, status } = await connect(LISTS);
+  state.pods = pods;
+  expect((await listOnAnySource(client)).failure).toBeDefined();
+  expect('unreachable' in (await status())).toBe(isUnreachable);
+  state.pods = 'sent';
+  await listOnAnySource(client);
+  await expect.poll(status).not.toHaveProperty('unreachable');
+});
+
 it('copies commands that name the context, and none for etcdctl', async () => {
   const { commands } = await listOnAnySource((await connect(403)).client, { limit: '5' });
   expect(commands).toEqual({

@@ -40,9 +40,12 @@ async function connect(
   metrics: string | number,
   settings: StartOptions,
 ) {
-  const state = { isDown: false, holdsMetrics: false, hidesVersion: false };
+  const state = { isDown: false, holdsMetrics: false, hidesVersion: false, pods: 'sent' };
   const { url, requests } = await startFakeApiServer((request, response) => {
+    const pods = request.url?.includes('/pods') && state.pods;
     if (state.isDown) request.socket.destroy();
+    else if (pods === 'cut') response.write('{"items":[', () => request.socket.destroy());
+    else if (pods === 'refused') response.writeHead(403).end('{}');
     else if (request.url === '/version' && state.hidesVersion) response.writeHead(403).end('{}');
     else if (request.url === '/version') response.end('{"gitVersion":"v1.37.1"}');
     else if (request.url?.match(/\/(events|services)\?/)) response.end(eventsPage(request.url));
