@@ -214,6 +214,7 @@ function registerLifecycle(
   const applySettings = (value: unknown): void => {
     settings.update(value);
     holder.setGate(settings.current.rangeStream);
+    holder.setMaxNameAge(settings.current['completion.maxAgeSeconds'] * 1000);
     port.apply(settings.current['metrics.port']);
     onSettingsChanged();
   };

@@ -13,12 +13,16 @@ import { QueryForm } from './query/queryForm';
 import { RowActions } from './rows/rowActions';
 import { Trail } from './rows/trail';
 import { ListRunner } from './run/listRunner';
-import { hasEnded, isRunning } from './run/run';
+import { hasEnded, isRunning, type Run } from './run/run';
 import type { Store } from './store';
 import { TokenInspector } from './tokens/inspector';
 import { Watcher } from './watch/watcher';
 
 const debounceMs = 150;
+
+/** Whether the run has just read the open source. One from the history has not. */
+const hasListed = (run: Run, previous: Run | null): boolean =>
+  run.phase === 'done' && !run.past && hasEnded(run, previous);
 
 export class Controller {
   readonly form: QueryForm;
@@ -83,6 +87,7 @@ export class Controller {
     const isRefreshed = countRefreshes(state.status) > countRefreshes(previous.status);
     const { resource, namespace } = previous.query;
     if (previous.run && !state.run) this.watcher.stop();
+    if (state.run && hasListed(state.run, previous.run)) this.names.noteListed(state.run);
     if (isOther) this.form.selectors.cancel();
     const hasOldProblems = isRefreshed && Boolean(state.check?.problems.length);
     if (isOther || hasOldProblems) this.form.checkNow();

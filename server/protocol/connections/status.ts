@@ -81,6 +81,8 @@ export type ConnectionStatus =
       readonly notReady?: readonly string[];
       /** Grows whenever the names that were read from this connection become outdated. */
       readonly refreshes?: number;
+      /** The age at which those names are outdated in any case. */
+      readonly maxNameAgeMs?: number | undefined;
       readonly replaced?: Replacement;
       /** For a snapshot whose data may be wrong: sentences that say why. */
       readonly damage?: string;
