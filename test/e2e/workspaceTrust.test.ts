@@ -132,6 +132,11 @@ describe.skipIf(etcdMissing('3.7'))('with an etcd that must not be contacted', (
       await trust.click();
       await code.statusBarItem(/Restricted Mode/).waitFor({ state: 'hidden' });
       await code.screenshot('trusted');
+      // VS Code shows that page in a dialog, which takes the keys.
+      await code.page
+        .locator('.monaco-modal-editor-block')
+        .getByRole('button', { name: /^Close/ })
+        .click();
       await code.palette('etcd LIST: List resources');
       await panel.focused();
       expect(accepted()).toEqual({ door: 0, trap: 0 });
