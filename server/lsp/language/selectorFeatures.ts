@@ -3,6 +3,7 @@ import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-langu
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '#common/files/localPath';
 import type { Span } from '#common/sourceText/span';
+import { cellText, truncate } from '#common/text/escape';
 import { duration, timeText } from '#common/text/time';
 import {
   isPlainSelector,
@@ -189,6 +190,8 @@ export async function selectorLenses(
   const result = await parts.analyses.get(document);
   if (document.version !== version) return [];
 
+  const lineOf = ({ anchor }: SelectorInfo): number => document.positionAt(anchor.start).line;
+  const byLine = Map.groupBy(selectors, lineOf);
   const lenses = selectors.flatMap((selector) => {
     const index = storedIndex(selector, stored);
     const title = index
@@ -201,12 +204,23 @@ export async function selectorLenses(
     const isOld = time && stored.isOld(selector.target.resource ?? '', selector.target.namespace);
     const when = isOld ? ` (counted at ${time})` : '';
     const action = { ...listCommand(selector), ...(time && { tooltip: `Counted at ${time}` }) };
-    return [lensAt(document, selector.anchor, title + but + when, action)];
+    const isAlone = byLine.get(lineOf(selector))?.length === 1;
+    const which = isAlone ? '' : `${selectorName(selector, document)}: `;
+    return [lensAt(document, selector.anchor, which + title + but + when, action)];
   });
   const next = all
     .slice(MAX_WITH_LENSES)
     .find((selector) => storedIndex(selector, stored) !== undefined);
   return next ? [...lenses, lensAt(document, next.anchor, NO_MORE_LENSES)] : lenses;
+}
+
+const MAX_NAME_LENGTH = 40;
+
+/** Tells a selector from the others on its line: by its requirements, or by its key if it has none. */
+function selectorName({ alternatives = [], anchor }: SelectorInfo, document: TextDocument): string {
+  const texts = alternatives.map(({ labels, fields }) => [labels, fields].filter(Boolean).join());
+  const name = texts.join(' or ') || document.getText(rangeOf(document, anchor));
+  return cellText(truncate(name, MAX_NAME_LENGTH));
 }
 
 /** Says when the objects were counted. An age would go stale while the lens is shown. */

@@ -1,6 +1,6 @@
 /** A selector in a script is counted where its command reads, and nowhere else. */
 import { afterEach, expect, it, vi } from 'vitest';
-import type { CompletionList, Hover } from 'vscode-languageserver/node';
+import type { CodeLens, CompletionList, Hover } from 'vscode-languageserver/node';
 import { resolve } from 'node:path';
 import { openDocument } from '#selectors/language/openDocument';
 import { object, startFakeCluster } from '#test/apiServer/fakeCluster';
@@ -52,10 +52,42 @@ it.each([
 it.each([
   ['a:\n\t$(KUBECTL) get pods -l a=b', OWN],
   ['NS := shop\na:\n\tkubectl get pods -n $(NS) -l a=b', SHOP],
-  ['a:\n\tkubens zoo\nb:\n\tkubectl get pods -n shop -l a=b', SHOP],
+  ['a:\n\tkubens zoo\nb: a\n\tkubectl get pods -n shop -l a=b', UNKNOWN],
+  ['b: a\n\tkubectl get pods -n shop -l a=b\na:\n\tkubectx eu', UNKNOWN],
+  ['a:\n\t@echo kubectx eu\nb: a\n\tkubectl get pods -n shop -l a=b', SHOP],
   ['NS ?= shop\na:\n\tkubectl get pods -n $(NS) -l a=b', UNKNOWN],
 ])('finds the scope in the Makefile %j', (makefile, scope) => {
   expect(scopeOf(makefile, 'makefile')).toEqual(scope);
+});
+
+it.each([
+  ['prod: NS = zoo', UNKNOWN],
+  ['prod: export NS := zoo', UNKNOWN],
+  ['prod:\n\t$(MAKE) a NS=zoo', UNKNOWN],
+  ['prod:\n\t$(eval NS := zoo)', UNKNOWN],
+  ['define NS\nzoo\nendef', UNKNOWN],
+  ['ALL = $(foreach NS,a b,$(NS))', UNKNOWN],
+  ['-include local.mk', UNKNOWN],
+  ['export NS', SHOP],
+  ['# make NS=zoo, or include a file', SHOP],
+  ['prod: DNS = zoo', SHOP],
+  ['prod:\n\tsource env.sh; echo $(NS)', SHOP],
+])("trusts a Makefile's variable only if nothing else can set it: %j", (other, scope) => {
+  const makefile = `NS = shop\n${other}\na:\n\tkubectl get pods -n $(NS) -l a=b`;
+  expect(scopeOf(makefile, 'makefile')).toEqual(scope);
+});
+
+it.each([
+  ['source env.sh', UNKNOWN],
+  ['[ -f .env ] && . ./.env', UNKNOWN],
+  ['if true; then STAGE=prod source env.sh; fi', UNKNOWN],
+  ['eval "$(direnv export bash)"', UNKNOWN],
+  ['# source env.sh', SHOP],
+  ['echo source env.sh', SHOP],
+  ['docker build .', SHOP],
+])("trusts a script's variable only if nothing else can set it: %j", (other, scope) => {
+  const script = `NS=shop\n${other}\nkubectl get pods -n "$NS" -l a=b`;
+  expect(scopeOf(script, 'shellscript')).toEqual(scope);
 });
 
 it('completes nothing outside a selector', () => {
@@ -108,6 +140,20 @@ it("counts in the context's namespace, and only for the open context", async () 
   expect(await offersOf(client, '')).toEqual([expect.stringContaining('2 Pods')]);
   expect(await offersOf(client, '--context eu -A')).toEqual([]);
   expect(await offersOf(client, '-n "$1"')).toEqual(['not counted']);
+});
+
+it('names the selector of each count if a line has several', async () => {
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path: resolve('samples/shop.db') });
+  const names = async (text: string) =>
+    (await ask<CodeLens[]>(client, 'codeLens', text)).map(
+      ({ command }) => /^(.*?): /.exec(command?.title ?? '')?.[1] ?? '',
+    );
+  const get = 'kubectl get pods -A';
+  await expect
+    .poll(() => names(`${get} -l a=b --field-selector metadata.name=c\n${get} -l d=e`))
+    .toEqual(['a=b', 'metadata.name=c', '']);
+  expect(await names(`${get} -l ''; ${get} -l a=b`)).toEqual(['-l', 'a=b']);
 });
 
 it('counts in default on a snapshot, as for a query file', async () => {

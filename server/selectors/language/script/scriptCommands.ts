@@ -30,10 +30,9 @@ const startOf = ({ words }: FoundCommand): number => words[0]?.span.start ?? 0;
 const KEYWORD = /^(?:do|then|else|time|!)$/;
 
 export function findCommands(shell: ScriptShell, standIn: StandIn): ScriptCommand[] {
-  const { text, parts, areInOrder } = shell;
+  const { text, parts } = shell;
   let lastSwitch: number | undefined;
   const commands = parts.flatMap(({ start, end }) => {
-    if (!areInOrder) lastSwitch = undefined;
     const found = readCommands(text.slice(0, end), start, standIn, (span) => span, []);
     const loops: { readonly start: number; readonly body: number }[] = [];
     return found

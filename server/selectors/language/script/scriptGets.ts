@@ -2,6 +2,7 @@
 import type { ShellWord } from '#common/shell/words';
 import { LineIndex } from '#common/sourceText/lines';
 import { contains, type Span } from '#common/sourceText/span';
+import { isSwitch } from '../query/scriptLines';
 import { parseFlags, type FlagUse, type ParsedFlags } from '../shell/flags';
 import { EVENTS_FLAGS, flagsOfVerb, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
 import { kubectlIndex, placeholderTest } from '../shell/kubectlSelectors';
@@ -79,20 +80,18 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
   const lines = new LineIndex(text);
   const lineOf = (offset: number): number => lines.positionAt(offset).line;
 
-  // make exports a variable to all recipes, wherever it is set.
-  const exported = kind === 'makefile' ? text.search(/^export +KUBECONFIG\b/m) : -1;
-
   const calls: KubectlCall[] = [];
   const gets: ScriptGet[] = [];
   const others: OtherCommand[] = [];
   const otherLists: UnpricedList[] = [];
   const verbs = new Set<number>();
   const commands = findCommands(shell, standIn);
+  const fileSwitch = kind === 'makefile' ? findMakefileSwitch(text, commands) : undefined;
   const wrappers = new Wrappers(commands, shell.text);
   for (const command of commands) {
     if (wrappers.isDefinition(command)) continue;
 
-    const { words, outer, lastSwitch = exported < 0 ? undefined : exported } = command;
+    const { words, outer, lastSwitch = fileSwitch } = command;
     const call = wrappers.callIn(command);
     if (call !== undefined) {
       const list = findWrappedList(call);
@@ -151,6 +150,12 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
     ...whyOnlyMentioned(start, lines, shell),
   }));
   return { calls, gets, otherLists, mentions, others };
+}
+
+/** The offset of a switch that may precede any recipe: make exports a variable to all, and runs rules in any order. */
+function findMakefileSwitch(text: string, commands: readonly ScriptCommand[]): number | undefined {
+  const exported = /^export +KUBECONFIG\b/m.exec(text)?.index;
+  return exported ?? commands.find(({ words }) => isSwitch(words))?.words[0]?.span.start;
 }
 
 /** What may stand before a program that runs. In `cp kubectl "$dir"`, kubectl is only a file. */

@@ -9,8 +9,6 @@ export interface ScriptShell {
   readonly text: string;
   /** The parts that are code. Each is read by itself, so that an open quote in one hides no other. */
   readonly parts: readonly Span[];
-  /** The parts run one after another, as a runbook's blocks do, and a Makefile's rules do not. */
-  readonly areInOrder: boolean;
 }
 
 /** A value that a template engine fills in, such as `{{ namespace }}`. */
@@ -22,7 +20,7 @@ export function findShell(file: string, kind: ScriptKind): ScriptShell {
   const text = file.replace(TEMPLATE, asVariable);
   if (kind === 'markdown') return shellOfMarkdown(text);
   if (kind === 'makefile') return shellOfRules(text);
-  return { text, parts: [{ start: 0, end: text.length }], areInOrder: true };
+  return { text, parts: [{ start: 0, end: text.length }] };
 }
 
 /** The line that begins a rule, unless it continues the line above. */
@@ -34,7 +32,7 @@ function shellOfRules(makefile: string): ScriptShell {
 
   // Pasting turns the tabs of recipes into spaces.
   const recipes = recipesOf(makefile.replace(/^ /gm, '\t'));
-  return { text: withShellVariables(recipes), parts, areInOrder: false };
+  return { text: withShellVariables(recipes), parts };
 }
 
 /** Writes make's `$(NAME)` and `$$name` as a shell's variables. The shell's get an underscore, which keeps the length. */
@@ -103,7 +101,7 @@ function shellOfMarkdown(markdown: string): ScriptShell {
     .replace(PLACEHOLDER, asVariable)
     .replace(TABLE_PIPE, ' |')
     .replace(QUOTATION, (mark) => ' '.repeat(mark.length));
-  return { text, parts: parts.toSorted((a, b) => a.start - b.start), areInOrder: true };
+  return { text, parts: parts.toSorted((a, b) => a.start - b.start) };
 }
 
 /** The span of a match's group. `offset` is where the searched text begins. */

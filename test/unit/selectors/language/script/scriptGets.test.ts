@@ -262,11 +262,11 @@ it('gives a function the loop and the cluster of its calls', () => {
   ]);
 });
 
-it("keeps a switch within its rule of a Makefile, but not within a runbook's block", () => {
+it('applies a switch to other rules of a Makefile, and to later blocks of a runbook', () => {
   const linesElsewhere = (text: string, kind: ScriptKind): number[] =>
     readScript(text, kind).gets.flatMap(({ line, elsewhere }) => (elsewhere ? line : []));
   const makefile = 'a:\n\tkubectx quay\n\tkubectl get ns\nb:\n\tkubectl get ns';
-  expect(linesElsewhere(makefile, 'makefile')).toEqual([3]);
+  expect(linesElsewhere(makefile, 'makefile')).toEqual([3, 5]);
   expect(linesElsewhere('Run `kubectx quay`.\nThen `kubectl get ns`.', 'markdown')).toEqual([2]);
 });
 
