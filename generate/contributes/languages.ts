@@ -22,8 +22,6 @@ export const languageContributions = {
   configurationDefaults: {
     'workbench.editorAssociations': { 'etcd-list-rule:/**/*.md': 'vscode.markdown.preview.editor' },
     [`[${queryLanguage}]`]: {
-      // Enter ends the line, and Tab accepts a suggestion.
-      'editor.acceptSuggestionOnEnter': 'off',
       'editor.snippetSuggestions': 'none',
       'editor.wordBasedSuggestions': 'off',
     },

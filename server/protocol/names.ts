@@ -98,10 +98,7 @@ export const serverLanguages: readonly string[] = [
   queryLanguage,
 ];
 
-/**
- * The `data` of a completion that Enter must not accept unless the user chose it. Also the context key that
- * holds the document's language while such a list shows.
- */
+/** The context key that holds the document's language while our suggestions show, until the user chooses one. */
 export const enterEndsLine = 'etcdList.enterEndsLine';
 
 /** Document selectors for both query file formats. */

@@ -26,10 +26,12 @@ spec:
     - key: app
       operator: In
       values:`;
+const JSON_SERVICE = '{\n  "apiVersion": "v1",\n  "kind": "Service",\n  "spec": {\n    ';
+const FIRST_QUERY = '# @name first\nlist pods -A --limit=5\n###\n';
 const GET = 'kubectl get pods -A -l ';
 
 /** Text to type, a key to press, or the row to wait for. */
-type Step = string | { readonly key: string } | { readonly row: string };
+type Step = string | { readonly key: string; readonly delay?: number } | { readonly row: string };
 
 interface Case {
   readonly name: string;
@@ -38,8 +40,6 @@ interface Case {
   readonly start: string;
   readonly steps: readonly Step[];
   readonly end: string;
-  /** The end if Enter comes before the extension has seen the letters. */
-  readonly rushedEnd?: string;
 }
 
 const ENTER = { key: 'Enter' };
@@ -48,7 +48,7 @@ const DELETE = { key: 'Delete' };
 const DOWN = { key: 'ArrowDown' };
 const ESCAPE = { key: 'Escape' };
 const SUGGEST = { key: 'Control+Space' };
-const SAVE = { key: 'Control+S' };
+const PAUSE = { key: 'Shift', delay: 700 };
 
 const CASES: readonly Case[] = [
   {
@@ -119,16 +119,92 @@ const CASES: readonly Case[] = [
     name: 'key-and-gap.yaml',
     above: SERVICE,
     start: 'app: search\n    |',
-    steps: ['env', { row: 'env' }, ENTER, { row: 'production' }, ENTER],
+    steps: ['env', { row: 'env' }, TAB, { row: 'production' }, TAB],
     end: 'app: search\nenv: production|',
   },
   {
-    // Saving waits for the extension, which has then seen the letters.
-    name: 'filled-gap.yaml',
+    name: 'empty-gap.yaml',
     above: SERVICE,
     start: 'app: search\n    env:|',
-    steps: [' ', { row: 'production' }, 'pro', SAVE, ENTER],
-    end: 'app: search\nenv: pro\n|',
+    steps: [' ', { row: 'production' }, ENTER],
+    end: 'app: search\nenv: \n|',
+  },
+  {
+    name: 'operator.yaml',
+    above: VALUES.replace(/ In\n.*/, ''),
+    start: '|',
+    steps: [' Ex', { row: 'Exists' }, ENTER],
+    end: ' Ex\n|',
+  },
+  {
+    name: 'comma.json',
+    above: `${JSON_SERVICE}"selector": {\n      `,
+    start: '"app": "search"|\n}}}',
+    steps: [',', { row: 'env' }, ENTER],
+    end: '"app": "search",\n|\n}}}',
+  },
+  {
+    name: 'brace.json',
+    above: JSON_SERVICE,
+    start: '"selector": |\n}}',
+    steps: ['{', { row: 'app' }, ENTER],
+    end: '"selector": {\n|\n}\n}}',
+  },
+  {
+    name: 'quotes.json',
+    above: `${JSON_SERVICE}"selector": {\n      "app": "search",\n      `,
+    start: '"env":|\n}}}',
+    steps: [' ', { row: 'production' }, TAB],
+    end: '"env": "production"|\n}}}',
+  },
+  {
+    name: 'indent.yaml',
+    above: SERVICE,
+    start: '|app: search',
+    steps: ['  ', PAUSE, ENTER],
+    end: '\n|app: search',
+  },
+  {
+    name: 'indent-down.yaml',
+    above: SERVICE,
+    start: '|app: search\n#',
+    steps: ['  ', PAUSE, DOWN],
+    end: 'app: search\n#|',
+  },
+  {
+    name: 'paused.yaml',
+    above: VALUES.replace(/ app\n[^]*/, ''),
+    start: '|',
+    steps: [' ', { row: 'app' }, PAUSE, 'app\n'],
+    end: ' app\n|',
+  },
+  {
+    name: 'reference.etcdlist',
+    above: `${FIRST_QUERY}list pods --continue=`,
+    start: '|',
+    steps: ['{{', { row: '{{first.continue}}' }, TAB, { key: 'End' }],
+    end: '{{first.continue}}|',
+  },
+  {
+    name: 'reference.etcdlist.yaml',
+    above: 'name: first\nresource: pods\n---\nresource: pods\ncontinue: ',
+    start: '|',
+    steps: ['{{', { row: '{{first.continue}}' }, TAB],
+    end: "'{{first.continue}}'|",
+  },
+  {
+    name: 'line.etcdlist',
+    above: GET,
+    start: '|',
+    steps: ['app=web', { row: 'webshop' }, ENTER],
+    end: 'app=web\n|',
+  },
+  {
+    name: 'down.etcdlist',
+    above: GET,
+    start: '|',
+    steps: ['app=webs', { row: 'webshop' }, ESCAPE, SUGGEST, { row: 'webshop' }, DOWN, ENTER],
+    end: 'app=webstore|',
   },
   {
     name: 'rushed-gap.yaml',
@@ -136,7 +212,6 @@ const CASES: readonly Case[] = [
     start: 'app: search\n    env:|',
     steps: [' ', { row: 'production' }, 'pro\n'],
     end: 'app: search\nenv: pro\n|',
-    rushedEnd: 'app: search\nenv: pro|',
   },
   {
     name: 'other-line.sh',
@@ -169,7 +244,9 @@ async function untilMarked({ page }: Workbench, row: string): Promise<void> {
       if (await widget.isVisible()) await page.keyboard.press('Escape');
       await page.keyboard.press('Control+Space');
     }
-    await marked.filter({ hasText: new RegExp(`^${row}$`) }).waitFor(brief);
+    await marked
+      .filter({ hasText: new RegExp(`^${row.replaceAll(/\W/g, '\\$&')}$`) })
+      .waitFor(brief);
     return true;
   });
 }
@@ -177,7 +254,7 @@ async function untilMarked({ page }: Workbench, row: string): Promise<void> {
 const unindented = (text: string): string => text.replaceAll(/\n +/g, '\n');
 
 describeVSCode(vscodeVersions, { name: 'enter', files, newWindow: false }, (workbench) => {
-  it.each(CASES)('types $name', async ({ name, above, start, steps, end, rushedEnd = end }) => {
+  it.each(CASES)('types $name', async ({ name, above, start, steps, end }) => {
     const code = workbench();
     const { keyboard } = code.page;
     const saved = (): string => readFileSync(join(code.folder.path, name), 'utf8');
@@ -188,18 +265,13 @@ describeVSCode(vscodeVersions, { name: 'enter', files, newWindow: false }, (work
     for (const step of steps) {
       if (typeof step === 'string') await keyboard.type(step);
       else if ('row' in step) await untilMarked(code, step.row);
-      else if (step !== SAVE) await keyboard.press(step.key);
-      else {
-        const before = saved();
-        await keyboard.press(step.key);
-        await expect.poll(saved).not.toBe(before);
-      }
+      else await keyboard.press(step.key, { delay: step.delay ?? 0 });
     }
 
     // The mark shows where the cursors are, and that all keys have arrived.
     await keyboard.type('|');
     await keyboard.press('Control+S');
     await expect.poll(saved).toContain('|');
-    expect([end, rushedEnd].map((it) => unindented(above) + it)).toContain(unindented(saved()));
+    expect(unindented(saved())).toBe(unindented(above) + end);
   });
 });

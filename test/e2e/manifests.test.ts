@@ -219,7 +219,7 @@ describeVSCode(
         return true;
       });
       await code.screenshot('workspace completion');
-      await code.page.keyboard.press('Enter');
+      await code.page.keyboard.press('Tab');
       await code.page.locator('.view-line', { hasText: /^\s*shard:/ }).waitFor();
       await code.page.keyboard.press('Control+S');
       await expect

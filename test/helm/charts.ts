@@ -72,3 +72,19 @@ export const OVEN: Files = {
 /** The files, in a folder. */
 export const below = <T>(folder: string, files: Readonly<Record<string, T>>): Record<string, T> =>
   Object.fromEntries(Object.entries(files).map(([name, text]) => [`${folder}/${name}`, text]));
+
+/** Its helper writes the name of the chart whose dot it gets. */
+function chartNamed(name: string): Record<string, string> {
+  const own = (text: string): string => text.replaceAll('oven', name);
+  return {
+    'Chart.yaml': own(METADATA),
+    'templates/_helpers.tpl': own(HELPERS.replace('app: oven', 'app: {{ .Chart.Name }}')),
+    'templates/deployment.yaml': own(deployment()),
+    'templates/service.yaml': own(service()),
+  };
+}
+
+export const WITH_SUBCHART = {
+  ...chartNamed('oven'),
+  ...below('charts/cache', chartNamed('cache')),
+};

@@ -1,4 +1,5 @@
 /** The language server checks the charts that have an open file. */
+import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -14,6 +15,7 @@ import type {
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import { useServer } from '#test/processes/lspClient';
+import { namedIn, parseManifests, selectedBy } from '#test/vscode/offerRules';
 import {
   below,
   budget,
@@ -23,6 +25,7 @@ import {
   METADATA,
   OVEN,
   service,
+  WITH_SUBCHART,
   WRONG,
 } from './charts';
 import { describeHelm, folderWith, ovenWith } from './support';
@@ -455,6 +458,77 @@ spec:
       // Another template does not have the variable.
       'part: api',
     ]);
+  });
+
+  it.each([
+    [SERVICE, '', 'oven'],
+    [SERVICE, 'app: ', 'oven'],
+    [`charts/cache/${SERVICE}`, '', 'cache'],
+    [`charts/cache/${SERVICE}`, 'app: ', 'cache'],
+  ])('selects the workload that a row names, in %s after %j', async (name, typed, chart) => {
+    const root = ovenWith(WITH_SUBCHART);
+    const code = await start(root);
+    const write = (selector: string): string =>
+      service('‸').replaceAll('oven', chart).replace('‸', selector);
+    await code.open(name);
+    await expect
+      .poll(async () => JSON.stringify(await code.ask('hover', name, IN_SELECTOR)))
+      .toContain('Selects');
+    await code.type(name, write(typed));
+    const position = { line: 6, character: 8 + typed.length };
+    const { items } = await code.ask<CompletionList>('completion', name, { position });
+
+    const rows = items.filter(({ textEdit }) => !textEdit!.newText.endsWith(': '));
+    const selected = rows.map(({ textEdit }) => {
+      writeFileSync(join(root, 'oven', name), write(typed + textEdit!.newText));
+      const all = parseManifests(
+        execFileSync(helm, ['template', 'r', join(root, 'oven')], { encoding: 'utf8' }),
+      )!;
+      const edited = all.find((it) => it.kind === 'Service' && it.metadata.name === `r-${chart}`)!;
+      return selectedBy(edited, all);
+    });
+    const named = rows.map(({ detail }) =>
+      namedIn(detail?.replaceAll(/release-name|\{\{.*?\}\}/g, 'r')),
+    );
+    expect(selected).toEqual(named);
+    expect(named.flat().sort()).toEqual(['Deployment r-cache', 'Deployment r-oven']);
+    expect(rows[0]?.textEdit?.newText).toMatch(/\{\{-? (?:include|\.Chart)/);
+  });
+
+  it("finds from a helper's label only the selectors that concern its chart", async () => {
+    const front = service('app: cache', '-front');
+    const library = {
+      'Chart.yaml': 'apiVersion: v2\nname: lib\nversion: 1.0.0\ntype: library\n',
+      'templates/_helpers.tpl': HELPERS.replaceAll('oven', 'lib'),
+    };
+    const files = {
+      ...WITH_SUBCHART,
+      ...below('charts/lib', library),
+      'templates/front.yaml': front,
+      'values.yaml': '\n\napp: a\n',
+      'charts/cache/values.yaml': '\n\napp: a\n',
+    };
+    const code = await start(ovenWith(files));
+    const users = async (name: string) => {
+      const params = { position: { line: 2, character: 1 }, context: { includeDeclaration: true } };
+      const found = await code.ask<Location[]>('references', name, params);
+      return found.map(({ uri }) => uri.replace(/.*\/oven\/|templates\//g, '')).sort();
+    };
+
+    const ofCache = ['charts/cache/deployment.yaml', 'charts/cache/service.yaml', 'front.yaml'];
+    const ofOven = ['deployment.yaml', 'front.yaml', 'service.yaml'];
+    const all = [...new Set([...ofCache, ...ofOven])].sort();
+    const expected = {
+      'templates/_helpers.tpl': ofOven,
+      'charts/cache/templates/_helpers.tpl': ofCache,
+      'charts/lib/templates/_helpers.tpl': all,
+      'values.yaml': all,
+      'charts/cache/values.yaml': ofCache,
+    };
+    for (const [name, wanted] of Object.entries(expected)) {
+      await code.open(name);
+      await expect.poll(() => users(name), { message: name }).toEqual(wanted);
+    }
   });
 
   it("completes a monitor with the helper of its Service's selector, also inside a `with`", async () => {

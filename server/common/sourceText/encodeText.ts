@@ -2,13 +2,14 @@
 import { scriptWord } from '../shell/shellWord';
 
 /**
- * How to escape inserted text: not at all; as a whole YAML scalar; inside YAML quotes; for a URL;
+ * How to escape inserted text: not at all; as a whole YAML or JSON scalar; inside YAML quotes; for a URL;
  * inside shell quotes or as a shell word; or as a word in a plain scalar, which allows no special
  * characters.
  */
 export type TextEncoding =
   | 'plain'
   | 'yaml'
+  | 'json'
   | 'yamlSingle'
   | 'yamlDouble'
   | 'percent'
@@ -25,6 +26,7 @@ export function encodeText(text: string, encoding: TextEncoding): string | undef
 const ENCODERS: Readonly<Record<TextEncoding, (text: string) => string | undefined>> = {
   plain: (text) => text,
   yaml: (text) => (isPlainYaml(text) ? text : `'${text.replaceAll("'", "''")}'`),
+  json: (text) => JSON.stringify(text),
   yamlSingle: (text) => text.replaceAll("'", "''"),
   yamlDouble: (text) => JSON.stringify(text).slice(1, -1),
   percent: percentEncoded,

@@ -7,13 +7,6 @@ export interface CountedText {
   readonly count: number;
 }
 
-export interface FoundTexts {
-  /** Prefix matches first, then weaker matches. Ties sort by count, then by name. */
-  readonly texts: readonly CountedText[];
-  /** Whether more texts may match. Fuzzy matches are not searched if prefix matches suffice. */
-  readonly more: boolean;
-}
-
 /** The search index over the texts. */
 interface Search {
   readonly fuzzySearch: FuzzySearch;
@@ -68,32 +61,29 @@ export class CountedTexts {
    * Finds up to `most` texts that start with `typed`. If these are too few, adds texts that contain
    * it, and then texts that have its characters in order.
    */
-  find(typed: string, most: number): FoundTexts {
+  find(typed: string, most: number): CountedText[] {
     const search = (this.search ??= buildSearch(this.texts, this.counts));
     const { fuzzySearch, ranks } = search;
     const { length } = ranks;
-    if (typed === '') return this.taken([...search.byRank.subarray(0, most)], length > most);
+    if (typed === '') return this.taken([...search.byRank.subarray(0, most)]);
 
     const [start, end] = this.rangeOf(typed);
     const exact = new LowestRanks(most);
     for (let i = start; i < end; i++) exact.offer(ranks[i] ?? length);
     const atRank = (rank: number): number => search.byRank[rank] ?? length;
-    if (exact.isFull) return this.taken(exact.best().map(atRank), true);
+    if (exact.isFull) return this.taken(exact.best().map(atRank));
 
     const left = most - exact.offered;
     const alike = MATCH_KINDS.map(() => new LowestRanks(left));
     fuzzySearch.forEachMatch(typed, (text, how) => {
       if (text < start || text >= end) alike[how]?.offer(ranks[text] ?? length);
     });
-    const all = [exact, ...alike];
-    const best = all.flatMap((each) => each.best()).slice(0, most);
-    const offered = all.reduce((sum, each) => sum + each.offered, 0);
-    return this.taken(best.map(atRank), offered > most);
+    const best = [exact, ...alike].flatMap((each) => each.best()).slice(0, most);
+    return this.taken(best.map(atRank));
   }
 
-  private taken(numbers: readonly number[], more: boolean): FoundTexts {
-    const texts = numbers.map((i) => ({ text: this.texts[i] ?? '', count: this.counts[i] ?? 0 }));
-    return { texts, more };
+  private taken(numbers: readonly number[]): CountedText[] {
+    return numbers.map((i) => ({ text: this.texts[i] ?? '', count: this.counts[i] ?? 0 }));
   }
 
   /** The range of texts with this prefix. The end is exclusive. */

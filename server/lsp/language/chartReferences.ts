@@ -1,12 +1,13 @@
 /** "Find All References" in a chart: the rendered selectors that use the label at the cursor. */
 import { basename } from 'node:path';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { localPath } from '#common/files/localPath';
+import { isBelow, localPath } from '#common/files/localPath';
 import { LineIndex, lineStart, nextLineStart } from '#common/sourceText/lines';
 import { contains, type Span } from '#common/sourceText/span';
-import { isTemplate } from '#selectors/helm/find';
+import { findChart, isTemplate } from '#selectors/helm/find';
 import type { CheckedChart, RenderedSelector } from '#selectors/helm/model';
 import { blockOf } from '#selectors/helm/output';
+import { chartOfTemplate } from '#selectors/language/across/places';
 import type { RelatedPlace } from '#selectors/language/diagnostics';
 import { renderedAt } from './chartFeatures';
 import type { OpenCharts } from './openCharts';
@@ -53,11 +54,15 @@ export function referencesInChart(
   const templates = charts?.templatesWith(path);
   if (templates === undefined) return [];
 
-  // Any template may print these lines, so each selector with the key counts.
+  // Any template that reads this file may print its lines, so each selector with the key counts.
   const text = document.getText();
   if (!isTemplate(path) || basename(path).startsWith('_')) {
     const key = keyAt(text, offset)?.name;
-    return usersOf(templates, ({ keys }) => keys.find((each) => each === key));
+    const readsFile = readersOf(path, templates);
+    return usersOf(templates, ({ keys, selected = [] }, template) => {
+      const isConcerned = readsFile(template) || selected.some((each) => readsFile(each.path));
+      return isConcerned ? keys.find((each) => each === key) : undefined;
+    });
   }
 
   const [selector] = renderedAt(charts?.templateOf(document), offset);
@@ -74,16 +79,29 @@ export function referencesInChart(
   return [...objects, ...users];
 }
 
+/** Returns a test for whether a template takes its labels from this file of helpers or values. */
+function readersOf(file: string, templates: Templates): (template: string) => boolean {
+  const chart = findChart(file) ?? '';
+
+  // A chart's values also reach its subcharts.
+  if (!isTemplate(file)) return (template) => isBelow(chart, template);
+
+  // A library chart prints nothing itself, and has its helpers for the others.
+  const isOwn = (template: string): boolean => chartOfTemplate(template) === chart;
+  const isLibrary = ![...templates].some(([path, { isOrigin }]) => !isOrigin && isOwn(path));
+  return (template) => isLibrary || isOwn(template);
+}
+
 /** Where each selector has the key that `usedKey` returns for it, or else its own key. */
 function usersOf(
   templates: Templates,
-  usedKey: (selector: RenderedSelector) => string | undefined,
+  usedKey: (selector: RenderedSelector, template: string) => string | undefined,
 ): RelatedPlace[] {
   // One line of a template may print several selectors.
   const places = new Map<string, RelatedPlace>();
   for (const [path, { text, selectors }] of templates) {
     for (const selector of selectors) {
-      const key = usedKey(selector);
+      const key = usedKey(selector, path);
       if (key === undefined) continue;
 
       const span = keysIn(text, selector.span).find(({ name }) => name === key) ?? selector.anchor;

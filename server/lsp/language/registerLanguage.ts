@@ -63,8 +63,8 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   };
   const answer = answering(documents);
   port.onCompletion(
-    answer(async (document, { position }, signal) => {
-      const list = await complete(all, document, position, signal);
+    answer(async (document, { position, context }, signal) => {
+      const list = await complete(all, document, position, signal, context?.triggerCharacter);
 
       // VS Code inserts all lines as they are, and might indent those of a snippet with tabs.
       if (hasExtension) return list;

@@ -205,7 +205,7 @@ async function completeSelector(
     !usesWorkspace(context) || waitForWorkspace(readWorkspace),
   ]);
   const found = mergedItems(untilCursor(context, offset), objects.placesFrom(), names);
-  const items = found.items.map(({ label, detail, edit }): SelectorCompletion => ({
+  const items = found.map(({ label, detail, edit }): SelectorCompletion => ({
     label,
     detail,
     text: edit.text,

@@ -113,6 +113,8 @@ export interface CompletionContext {
   readonly encoding: TextEncoding;
   /** Appended to a completion unchanged, such as the missing colon of a key. */
   readonly suffix?: string;
+  /** The end of each completion that already follows the cursor, such as braces that the editor closed. */
+  readonly closing?: string;
   /** The schema of query documents, by which other extensions complete, says the same. */
   readonly isInSchema?: boolean;
 }

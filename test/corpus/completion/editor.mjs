@@ -13,10 +13,7 @@ import { CURSOR } from './selectors.mjs';
 
 const POLL_MS = 200;
 const MAX_POLLS = 300;
-/** A list that stays incomplete for this long is final. */
-const MAX_RETRIES = 30;
-/** A place whose list is incomplete until the workspace is read. */
-const NEEDS_WORKSPACE = `apiVersion: v1\nkind: Service\nspec:\n  selector:\n    zzzzzz${CURSOR}`;
+const TRIGGER_CHARACTER = 2;
 
 /** Installs the editor of VS Code into the cache, and returns its matcher. */
 async function loadMatcher() {
@@ -60,10 +57,11 @@ export async function startEditor(program, helm, root) {
       textDocument: { uri: pathToFileURL(file).href, version: ++version, ...fields },
       ...rest,
     });
-  const request = (method, file, position) =>
+  const request = (method, file, position, context) =>
     rpc.sendRequest(`textDocument/${method}`, {
       textDocument: { uri: pathToFileURL(file).href },
       position,
+      context,
     });
   async function write(file, text) {
     if (open.has(file)) await notify('didChange', file, {}, { contentChanges: [{ text }] });
@@ -71,14 +69,17 @@ export async function startEditor(program, helm, root) {
     open.add(file);
   }
   const close = (file) => open.delete(file) && notify('didClose', file);
-  async function list(file, text) {
+  async function list(file, text, triggerCharacter) {
     await write(file, text.replace(CURSOR, ''));
     const { line, character } = cursorIn(text);
-    return request('completion', file, { line, character });
+    const context = triggerCharacter && { triggerKind: TRIGGER_CHARACTER, triggerCharacter };
+    return request('completion', file, { line, character }, context);
   }
 
+  // Unlike completion, a search for references waits until the workspace is read.
   const scratch = join(root, 'unsaved.yaml');
-  while ((await list(scratch, NEEDS_WORKSPACE)).isIncomplete) await pause(POLL_MS);
+  await write(scratch, '');
+  await request('references', scratch, { line: 0, character: 0 }, { includeDeclaration: true });
   await close(scratch);
 
   return {
@@ -95,15 +96,8 @@ export async function startEditor(program, helm, root) {
       console.error(`${file}: no sign of a render`);
     },
     async complete(file, text) {
-      await write(file, text.replace(CURSOR, ''));
-      const { before, ...position } = cursorIn(text);
-      for (let retries = 0; ; retries++, await pause(POLL_MS)) {
-        const { isIncomplete, items } = await request('completion', file, position);
-        // A list whose first row says that Enter ends the line always stays incomplete.
-        if (!isIncomplete || items[0]?.data || items.length >= 100 || retries === MAX_RETRIES) {
-          return inEditorOrder(items, before, match);
-        }
-      }
+      const { items } = await list(file, text);
+      return inEditorOrder(items, cursorIn(text).before, match);
     },
     stop: () => server.kill(),
   };

@@ -11,10 +11,9 @@ import { typeLine, withoutExtension } from './typist.mjs';
 const OUTCOMES = {
   'new line': 'begins a new line',
   swallowed: 'only closes the list',
-  changed: 'changes the line with a row of ours',
   word: 'changes the line with a word of the file',
 };
-const FAULTS = ['swallowed', 'changed', 'word'];
+const FAULTS = ['swallowed', 'word'];
 /** Programs write longer files, and each key would parse one again. */
 const MAX_FILE_LENGTH = 20_000;
 
@@ -48,7 +47,11 @@ function linesToType({ lines, at, body, isMap }) {
 /** The rest of the file is there, and the selector grows line by line. */
 async function typeSelector(editor, selector) {
   const { root, file, lines, before, after } = selector;
-  const server = { match, triggers: editor.triggers, list: (marked) => editor.list(file, marked) };
+  const server = {
+    match,
+    triggers: editor.triggers,
+    list: (...asked) => editor.list(file, ...asked),
+  };
   const { first, own } = linesToType(selector);
   const below = ['', ...lines.slice(first + own.length)].join('\n') + after;
   const rows = [];

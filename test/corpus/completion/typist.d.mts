@@ -4,13 +4,13 @@ import type { Matcher } from './rows.mjs';
 export interface TypistServer {
   readonly triggers: readonly string[];
   /** `marked` is the whole text, with `‸` at the cursor. */
-  list(marked: string): Promise<CompletionList>;
+  list(marked: string, trigger?: string): Promise<CompletionList>;
   readonly match: Matcher;
 }
 
 export interface Typed {
   /** What Enter does, and the line after it. */
-  readonly outcome: 'new line' | 'swallowed' | 'changed' | 'word';
+  readonly outcome: 'new line' | 'swallowed' | 'word';
   readonly result: string;
   /** The text behind the cursor. */
   readonly rest: string;

@@ -6,6 +6,8 @@ import { CURSOR } from './selectors.mjs';
 /** In YAML, a word is a decimal number or has no punctuation but `_`. */
 const WORD = /-?\d*\.\d\w*|[^\s!-/:-@[-^`{-~]+/g;
 const CLOSERS = { '"': '"', "'": "'", '{': '}', '[': ']', '(': ')' };
+/** The editor closes a bracket or a quote only before a blank or one of these. */
+const CLOSES_BEFORE = { quote: /^(?:$|[\s;:.,=}\])>])/, bracket: /^(?:$|[\s'"`;:.,=}\])>])/ };
 
 const [BACKSPACE, DELETE] = ['\b', '\x7f'];
 
@@ -44,6 +46,7 @@ class Typist {
 
   /** Left of where its rows came, the editor asks again within a word, and else closes the list. */
   async backspace() {
+    if (this.closers[0] === CLOSERS[this.typed.at(-1)]) this.closers = this.closers.slice(1);
     this.typed = this.typed.slice(0, -1);
     const { session, word } = this;
     if (session && this.typed.length >= session.column) this.open(session, session.start);
@@ -51,13 +54,20 @@ class Typist {
     else await this.openIfInWord();
   }
 
+  /** What the editor writes behind the cursor for this key. A quote after a word gets no partner. */
+  closerOf(key) {
+    const isQuote = CLOSERS[key] === key;
+    const fits = CLOSES_BEFORE[isQuote ? 'quote' : 'bracket'].test(this.closers + this.behind);
+    return fits && !(isQuote && /\w$/.test(this.typed)) ? (CLOSERS[key] ?? '') : '';
+  }
+
   async type(key) {
     this.closers =
-      this.closers[0] === key ? this.closers.slice(1) : (CLOSERS[key] ?? '') + this.closers;
+      this.closers[0] === key ? this.closers.slice(1) : this.closerOf(key) + this.closers;
     this.typed += key;
     const { session, word, server } = this;
     if (server.triggers.includes(key) && !word.opensList) {
-      const list = await server.list(this.text);
+      const list = await server.list(this.text, key);
       this.open(list.items.length === 0 && session?.hasWords ? session : list);
     } else if (session === undefined) await this.openIfInWord();
     else if (word.text !== '' && word.start > session.start) {
@@ -110,13 +120,11 @@ class Typist {
     const { session } = this;
     const line = this.typed + this.closers + this.behind;
 
-    // The server marks the first row of a list in which the extension's key binding takes Enter.
-    if (session === undefined || session.items[0].data) {
-      return { outcome: 'new line', result: line };
-    }
+    // The extension's key binding takes Enter in each list of ours.
+    if (!session?.hasWords) return { outcome: 'new line', result: line };
+
     const result = this.accepted(session.shown[0]).replace(CURSOR, '');
-    if (result === line) return { outcome: 'swallowed', result };
-    return { outcome: session.hasWords ? 'word' : 'changed', result };
+    return { outcome: result === line ? 'swallowed' : 'word', result };
   }
 
   /** The rest of the line, and the line after accepting each row of ours instead of pressing Enter. */
@@ -128,7 +136,7 @@ class Typist {
 
 /**
  * Presses the keys between `before` and `behind`, on a line between `above` and `below`, and then Enter.
- * `server` has the `triggers`, a `list` for a text with a cursor, and the editor's `match`.
+ * `server` has the `triggers`, a `list` for a text with a cursor and the trigger, and the editor's `match`.
  */
 export async function pressKeys(server, { above, before, keys, behind, below }) {
   const typist = new Typist(server, above, before, below, behind);

@@ -92,3 +92,8 @@ export function atSelector(
 export function relatedTo(entry: IndexedObject, part = 'Labels'): RelatedPlace {
   return { ...placeOfEntry(entry), message: `${part} of ${titleInMessage(entry.object)}` };
 }
+
+/** The folder of a template's chart, also for a packed subchart, which has no files. */
+export function chartOfTemplate(path: string): string {
+  return path.replace(/^(.*)[\\/]templates[\\/].*/, '$1');
+}

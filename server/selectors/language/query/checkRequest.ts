@@ -48,7 +48,7 @@ import {
   type ParsedRequest,
   type OptionValue,
 } from './parsedRequest';
-import { referenceIn, type QueryNames } from './references';
+import { hasStrayBrace, referenceIn, type QueryNames } from './references';
 import { resolveQueryResource, type ResolvedResource } from './resolveResource';
 import { fieldSelectorTokens, labelSelectorTokens } from './semanticTokens';
 
@@ -234,6 +234,13 @@ function continueSource(
 
   const reference = referenceIn(token);
   if (reference !== undefined) return names.resolve(reference, stated, index, diagnostics);
+
+  if (hasStrayBrace(token)) {
+    const message = 'A reference has two braces on each side: write {{name.continue}}.';
+    diagnostics.push(diagnostic('query', message, valueSpan(stated)));
+    return undefined;
+  }
+
   return hasWebToken(token) ? undefined : { kind: 'token', token };
 }
 
@@ -464,7 +471,7 @@ function checkOptions(
     resourceVersion: optionText(options, 'resourceVersion'),
     resourceVersionMatch: optionText(options, 'resourceVersionMatch'),
     continue: token,
-    isTokenPending: referenceIn(token) !== undefined,
+    isTokenPending: referenceIn(token) !== undefined || hasStrayBrace(token),
     watch: isTrueOption(options.get('watch')),
     sendInitialEvents: events && isTrueOption(events),
   });

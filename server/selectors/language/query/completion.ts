@@ -22,19 +22,33 @@ export function completionContext(
     case 'labels':
     case 'fields':
       return selectorContext(place, offset, context);
-    case 'token': {
-      const choices = context.names.map((name) => ({
-        text: referenceTo(name),
-        detail: `the token that ${name} ended with`,
-      }));
-      return wordContext('choice', { ...place, choices }, offset, context);
-    }
+    case 'token':
+      return referenceContext(place, offset, context);
     case 'namespace':
     case 'resource':
     case 'choice':
     case 'flag':
       return wordContext(place.kind, place, offset, context);
   }
+}
+
+/** Offers the tokens of earlier queries, as far as they fit the text behind the cursor. */
+function referenceContext(
+  place: WordAtCursor,
+  offset: number,
+  context: CursorContext,
+): CompletionContext | undefined {
+  const found = wordContext('choice', place, offset, context);
+  if (found === undefined) return undefined;
+
+  const closing = place.text.text.slice(found.typed.length);
+  const choices = context.names
+    .map((name) => ({ text: referenceTo(name), detail: `the token that ${name} ended with` }))
+    .filter(({ text }) => text.endsWith(closing));
+
+  // A brace that the user has not opened belongs to something else.
+  const isOpened = found.typed.split('{').length >= closing.split('}').length;
+  return isOpened ? { ...found, closing, choices } : found;
 }
 
 /** The context for a completion that replaces the whole word at the cursor. */

@@ -133,6 +133,11 @@ export function referenceIn(text: string): string | undefined {
   return text.length > 300 ? undefined : REFERENCE.exec(text)?.[1];
 }
 
+/** Whether a text that is no reference was meant as one. No token has a brace. */
+export function hasStrayBrace(text: string): boolean {
+  return /^[\w.{}-]*$/.test(text) && /[{}]/.test(text);
+}
+
 export function referenceTo(name: string): string {
   return `{{${name}.continue}}`;
 }

@@ -393,18 +393,23 @@ function wordInValue(
   if (member?.text !== undefined) return valueWord(member.field, member.text);
 
   for (const { field, key } of members.filter(({ text }) => text === undefined)) {
-    const typed = wordBehind(source, key, offset);
+    const typed = typedValue(source, key, offset);
     if (typed === undefined) continue;
 
-    return valueWord(field, verbatimText(typed, offset - typed.length, 'yaml'));
+    // Without quotes, YAML reads a reference as a mapping. Its completion adds them.
+    const isReference = field.name === 'continue' && typed.startsWith('{');
+    if (!isReference && !/^\w*$/.test(typed)) continue;
+
+    const rest = isReference ? splitLineAt(source, offset).behind.trimEnd() : '';
+    return valueWord(field, verbatimText(typed + rest, offset - typed.length, 'yaml'));
   }
 
   return undefined;
 }
 
 /** What is typed between a key's colon and the offset, if that is nothing or one word, such as `tr`. */
-function wordBehind(source: string, key: Span, offset: number): string | undefined {
-  return /^["']?[ \t]*:[ \t]+(\w*)$/.exec(source.slice(key.end, offset))?.[1];
+function typedValue(source: string, key: Span, offset: number): string | undefined {
+  return /^["']?[ \t]*:[ \t]+(\S*)$/.exec(source.slice(key.end, offset))?.[1];
 }
 
 function valueWord({ name, type }: YamlQueryField, text: MappedText): WordAtCursor | undefined {

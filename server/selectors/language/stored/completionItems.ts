@@ -35,14 +35,6 @@ export interface CompletionItem {
   readonly sortText: string;
   /** An object has this value, and matches the rest of the selector. */
   readonly fitsRest?: boolean;
-  /** The files or the cluster show that the author means this value. */
-  readonly isCertain?: boolean | undefined;
-}
-
-export interface CompletionItems {
-  readonly items: readonly CompletionItem[];
-  /** False when more fit: typing on must ask again. */
-  readonly complete: boolean;
 }
 
 /** The stored names that completion can offer. */
@@ -66,20 +58,15 @@ const MAX_EXCLUDED = 1000;
 /** In UTF-16 units. Longer texts are not names or labels, and are not offered. */
 const MAX_LENGTH = 1000;
 
-export function completionItems(context: CompletionContext, known: StoredNames): CompletionItems {
+export function completionItems(context: CompletionContext, known: StoredNames): CompletionItem[] {
   const given = new Set(context.alreadyUsed);
-  const { candidates, more } = findCandidates(
-    context,
-    known,
-    MAX_ITEMS + Math.min(given.size, MAX_EXCLUDED),
-  );
+  const candidates = findCandidates(context, known, MAX_ITEMS + Math.min(given.size, MAX_EXCLUDED));
   const left = candidates.filter(({ text }) => !given.has(text) && isValid(context, text));
   const isUncounted = context.target.isScopeUnknown && known.index !== undefined;
-  const items = left
+  return left
     .slice(0, MAX_ITEMS)
     .map((candidate) => (isUncounted ? { ...candidate, detail: 'not counted' } : candidate))
     .flatMap((candidate, i) => toCompletionItem(candidate, context, i));
-  return { items, complete: !more && left.length <= MAX_ITEMS };
 }
 
 function findCandidates(context: CompletionContext, known: StoredNames, most: number): Candidates {
@@ -123,7 +110,7 @@ function valueCandidates(
   const fitting = rest && valuesOf(rest);
   if (!index || !values || !fitting?.size) return all;
 
-  const first = fitting.find(context.typed, most).texts.map(({ text }) => ({
+  const first = fitting.find(context.typed, most).map(({ text }) => ({
     text,
     detail: matchShareText(values.countOf(text), index),
     fitsRest: true,
@@ -131,10 +118,10 @@ function valueCandidates(
 
   // A sample cannot show that there is no such object.
   const why = index.isExact ? ', none matching the rest' : '';
-  const others = all.candidates
+  const others = all
     .filter(({ text }) => fitting.indexOf(text) < 0)
     .map(({ text, detail }) => ({ text, detail: detail + why }));
-  return { candidates: [...first, ...others], more: all.more };
+  return [...first, ...others];
 }
 
 /** Parses the requirements beside the one being completed. Undefined if there are none, or one is invalid. */
@@ -183,11 +170,7 @@ function fieldValueCandidates(
   const fixed = [...fieldValues(target.resource ?? '', field ?? ''), ...(nodeNames ?? [])]
     .filter((text) => (values?.indexOf(text) ?? -1) < 0)
     .map((text) => ({ text, detail }));
-  const others = filterCandidates(fixed, typed, most);
-  return {
-    candidates: [...known.candidates, ...others.candidates],
-    more: known.more || others.more,
-  };
+  return [...known, ...filterCandidates(fixed, typed, most)];
 }
 
 /** Whether a stored text may be offered. An invalid label, which is stored only by accident, may not. */
@@ -202,13 +185,13 @@ function toCompletionItem(
   context: CompletionContext,
   place: number,
 ): CompletionItem[] {
-  const { kind, span, typed, encoding } = context;
+  const { kind, typed, encoding } = context;
   const put = encodeText(kind === 'fieldValue' ? escapeFieldValue(text) : text, encoding);
 
   // An empty value can be inserted only if it is written with quotes.
   if (put === undefined || put === '') return [];
 
-  const isQuoted = encoding === 'yaml' && text !== '';
+  const isQuoted = (encoding === 'yaml' || encoding === 'json') && text !== '';
 
   // In a URL, people type a slash as it is or as %2F.
   const spellings = encoding === 'percent' && put !== text ? `${text} ${put}` : put;
@@ -221,12 +204,20 @@ function toCompletionItem(
     {
       label: cellText(text === '' ? put : text),
       detail,
-      edit: { span, text: put + (suffix ?? context.suffix ?? '') },
+      edit: editFor(put + (suffix ?? context.suffix ?? ''), context),
       filterText: isAbbreviated ? typed : written,
       ...(fitsRest && { fitsRest }),
       sortText: String(place).padStart(4, '0'),
     },
   ];
+}
+
+/** Writes a completion without repeating the closing text that follows the cursor. */
+function editFor(text: string, { span, closing = '' }: CompletionContext): Edit {
+  if (text.endsWith(closing)) return { span, text: text.slice(0, text.length - closing.length) };
+
+  // The completion's quote belongs behind that text, so it writes the text again.
+  return { span: { start: span.start, end: span.end + closing.length }, text };
 }
 
 // Candidates.
@@ -237,12 +228,8 @@ export interface StoredCandidate extends CompletionChoice {
   readonly fitsRest?: boolean;
 }
 
-export interface Candidates {
-  /** Best first. */
-  readonly candidates: readonly StoredCandidate[];
-  /** Whether there are others that fit. */
-  readonly more: boolean;
-}
+/** Best first. */
+type Candidates = readonly StoredCandidate[];
 
 /** Operators of a label selector that is written as one text. */
 export const LABEL_OPERATORS: readonly StoredCandidate[] = [
@@ -281,8 +268,7 @@ export function filterCandidates(
     return rank === undefined ? [] : [{ candidate, rank }];
   });
   ranked.sort((a, b) => a.rank - b.rank);
-  const candidates = ranked.slice(0, most).map(({ candidate }) => candidate);
-  return { candidates, more: ranked.length > candidates.length };
+  return ranked.slice(0, most).map(({ candidate }) => candidate);
 }
 
 /** Stored texts that fit what was typed, each with its share; none where nothing is known. */
@@ -292,15 +278,13 @@ export function storedCandidates(
   typed: string,
   most: number,
 ): Candidates {
-  if (texts === undefined || index === undefined) return { candidates: [], more: false };
-
-  const { texts: found, more } = texts.find(typed, most);
+  if (texts === undefined || index === undefined) return [];
 
   // Many have the same count.
   const shares = new Map<number, string>();
   const shareOf = (count: number): string =>
     cached(shares, count, () => matchShareText(count, index));
-  return { candidates: found.map(({ text, count }) => ({ text, detail: shareOf(count) })), more };
+  return texts.find(typed, most).map(({ text, count }) => ({ text, detail: shareOf(count) }));
 }
 
 /** The cluster's built-in resources as kubectl names them, then custom ones. */
@@ -347,7 +331,7 @@ function writtenFields(
 }
 
 function valuesText(values: CountedTexts, isExact: boolean): string {
-  const [first] = values.find('', 1).texts;
+  const [first] = values.find('', 1);
   if (first === undefined) return '';
   if (!isExact) return `${counted(values.size, 'value')} in a sample`;
 

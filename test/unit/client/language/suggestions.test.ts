@@ -9,15 +9,13 @@ vi.mock('vscode', () => import('#test/vscode/fake'));
 const documentOf = (text: string) =>
   ({
     languageId: 'yaml',
-    lineAt: () => ({ text }),
     getText: ({ end }: Range) => text.slice(0, end.character),
   }) as unknown as TextDocument;
 const SCRIPT = documentOf('-l\tapp=web -n a');
 const at = (character: number, line = 0) => ({ line, character }) as unknown as Position;
 const CURSOR = at('-l app=w'.length);
 
-const GUARDED = { label: 'webshop', data: enterEndsLine };
-const PLAIN = { label: 'app' };
+const ROW = { label: 'webshop' };
 
 function moveTo(active: Position, document = SCRIPT, cursors = 1): void {
   window.activeTextEditor = { document, selection: { active }, selections: { length: cursors } };
@@ -40,26 +38,27 @@ function ask(
 /** The languages in which Enter ends the line. Undefined if the key was never set. */
 const languages = () => commands.executeCommand.mock.lastCall?.[2];
 
-it('lets Enter end the line until a list comes whose row it may accept', async () => {
+it('lets Enter end the line until a list comes without a row of ours', async () => {
   const suggestions = new Suggestions();
-  await ask(suggestions, [GUARDED, PLAIN]);
+  await ask(suggestions, [ROW]);
   expect(commands.executeCommand).toHaveBeenLastCalledWith('setContext', enterEndsLine, ['yaml']);
-  await ask(suggestions, [PLAIN], { isCancellationRequested: true });
+  await ask(suggestions, [], { isCancellationRequested: true });
   expect(languages()).toEqual(['yaml']);
-  await ask(suggestions, [PLAIN]);
+  await ask(suggestions, []);
   expect(languages()).toEqual([]);
 });
 
 it('lets Enter end the line while old rows of ours wait for the next answer', async () => {
   const suggestions = new Suggestions();
-  await ask(suggestions, [PLAIN]);
+  await ask(suggestions, [ROW]);
+  moveTo(at(0, 1));
+  fire(window.onDidChangeTextEditorSelection);
   void ask(suggestions, new Promise(() => undefined));
   expect(languages()).toEqual(['yaml']);
 });
 
 it('leaves Enter alone in the lists of others', async () => {
   const suggestions = new Suggestions();
-  await ask(suggestions, [PLAIN], { document: documentOf('') });
   await ask(suggestions, []);
   await ask(suggestions, []);
   expect(languages()).toBeUndefined();
@@ -73,7 +72,7 @@ it.each([
   ['to another line', at(CURSOR.character, 1), SCRIPT, []],
   ['to another document', CURSOR, documentOf('-l\tapp=web'), []],
 ])('follows the cursor %s', async (_where, position, document, wanted) => {
-  await ask(new Suggestions(), [GUARDED]);
+  await ask(new Suggestions(), [ROW]);
   moveTo(position, document);
   fire(window.onDidChangeTextEditorSelection);
   expect(languages()).toEqual(wanted);
@@ -81,8 +80,8 @@ it.each([
 
 it('gives Enter back when the editor closes, and stops listening', async () => {
   const suggestions = new Suggestions();
-  await ask(suggestions, [GUARDED]);
-  await ask(suggestions, [GUARDED]);
+  await ask(suggestions, [ROW]);
+  await ask(suggestions, [ROW]);
   window.activeTextEditor = undefined;
   fire(window.onDidChangeActiveTextEditor);
   expect(languages()).toEqual([]);
@@ -101,21 +100,3 @@ it.each([
   ]);
   expect(list?.items.map(({ label }) => label)).toEqual(labels);
 });
-
-const inGap = (offer: string) => ({
-  value: `\${TM_CURRENT_LINE/^.{8}(.*).{7}$/\${1:-${offer}}/}`,
-});
-
-it.each([
-  ['web', true, 1, inGap('web')],
-  ['{{ $.Values.app }}', true, 1, inGap('{{ \\$.Values.app \\}\\}')],
-  ['web', false, 1, 'web'],
-  ['web', true, 2, 'web'],
-])(
-  'lets %j spare letters that were typed into its gap (preselected: %s, cursors: %i)',
-  async (insertText, preselect, cursors, wanted) => {
-    moveTo(CURSOR, SCRIPT, cursors);
-    const list = await ask(new Suggestions(), [{ label: 'a', insertText, preselect }]);
-    expect(list?.items[0]?.insertText).toEqual(wanted);
-  },
-);

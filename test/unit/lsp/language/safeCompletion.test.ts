@@ -132,14 +132,6 @@ describe("the object's own name", () => {
     expect(texts(service(name, labels), DB)).toEqual(wanted);
   });
 
-  it('is more than a guess only beside a Helm release of that name', () => {
-    const monitor = `${head('monitoring.coreos.com/v1', 'ServiceMonitor', 'till')}  selector: {matchLabels: {app.kubernetes.io/name: ‸}}\n`;
-    const release = (name: string): string =>
-      `${head('helm.toolkit.fluxcd.io/v2', 'HelmRelease', name)}  chart: {}\n`;
-    expect(offers(monitor, release('till'))).toMatchObject([{ text: 'till', isCertain: true }]);
-    expect(offers(monitor, release('db'))).toMatchObject([{ text: 'till', isCertain: false }]);
-  });
-
   it("keeps the only neighbor's selector from leading, unless they share a word or the file", () => {
     expect(texts(service('till', '‸'), DB)[0]).toBe('app');
     for (const name of ['db-reader', 'pg-reader']) {

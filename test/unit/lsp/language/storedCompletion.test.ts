@@ -1,5 +1,7 @@
 /** Completion from the labels of a cluster: its order, and what it says of a sample. */
 import { describe, expect, it } from 'vitest';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import type { TextEdit } from 'vscode-languageserver/node';
 import { complete } from '#lsp/language/completion';
 import type { StoredLabels } from '#selectors/language/stored/storedLabels';
 import { indexOf, times } from '../../selectors/language/stored/support';
@@ -13,9 +15,10 @@ const PODS = [...times(9, pod('web', 'front', 'a', 'Running')), pod('db', 'back'
 
 /** Completes at `|`, in a query file unless the text is a manifest. */
 async function completeAt(marked: string, stored: StoredLabels = storedIn(indexOf(PODS))) {
-  const [name, language] = marked.startsWith('apiVersion')
-    ? ['a.yaml', 'yaml']
-    : ['a.etcdlist', 'etcdlist'];
+  const isYaml = /^\w+:/.test(marked);
+  const query = isYaml ? 'a.etcdlist.yaml' : 'a.etcdlist';
+  const name = marked.startsWith('apiVersion') ? 'a.yaml' : query;
+  const language = isYaml ? 'yaml' : 'etcdlist';
   const document = documentOf(marked.replace('|', ''), `untitled:${name}`, language);
   const parts = { ...inProcessWorker(), stored, schemaCompletes: () => false };
   const position = document.positionAt(marked.indexOf('|'));
@@ -27,6 +30,10 @@ async function completeAt(marked: string, stored: StoredLabels = storedIn(indexO
   );
   return {
     isIncomplete,
+    afterTab: TextDocument.applyEdits(
+      document,
+      items.slice(0, 1).map((it) => it.textEdit as TextEdit),
+    ),
     labels: items.map(({ label }) => label),
     details: items.map(({ labelDetails }) => labelDetails?.description),
   };
@@ -124,8 +131,27 @@ it('counts the values of each field, as the panel does', async () => {
   expect([labels[0], details[0]]).toEqual(['status.phase', '2 values, most often Running']);
 });
 
-it('makes the editor ask again only while the labels are being read', async () => {
+it('makes the editor ask again, also if it has nothing to offer yet', async () => {
   const reading: StoredLabels = { ...nothingStored, state: () => ({ state: 'reading' }) };
   expect((await completeAt('list pods -l app=|', reading)).isIncomplete).toBe(true);
-  expect((await completeAt('list pods -l app=|', nothingStored)).isIncomplete).toBe(false);
+  expect((await completeAt('list pods -l app=|')).isIncomplete).toBe(true);
+});
+
+it.each([
+  ['list pods --continue={{|}}', 'list pods --continue={{first.continue}}'],
+  ['list pods --continue={|}', 'list pods --continue={{first.continue}}'],
+  ['list pods --continue={{|', 'list pods --continue={{first.continue}}'],
+  ['list pods --continue={{f|.continue}}', 'list pods --continue={{first.continue}}'],
+  ['list pods --continue=|}}', 'list pods --continue=}}'],
+  ['list pods --continue={{|other.continue}}', 'list pods --continue={{other.continue}}'],
+  ['continue: {{|}} ', "continue: '{{first.continue}}' "],
+  ['continue: "{{|}}"', 'continue: "{{first.continue}}"'],
+  ['namespace: {|}', 'namespace: {}'],
+])('completes a reference only where it fits the rest: %s', async (line, wanted) => {
+  const isYaml = !line.startsWith('list');
+  const above = isYaml
+    ? 'name: first\nresource: pods\n---\nresource: pods\n'
+    : '# @name first\nlist pods\n###\n';
+  const { afterTab } = await completeAt(above + line);
+  expect(afterTab).toBe(above + wanted);
 });

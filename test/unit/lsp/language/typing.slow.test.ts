@@ -89,7 +89,7 @@ async function startEditor(isConnected: boolean, { mayReadCrds = true, failedGro
   const open = new Set<FileKind>();
   let version = 0;
 
-  async function list(kind: FileKind, marked: string): Promise<CompletionList> {
+  async function list(kind: FileKind, marked: string, trigger?: string): Promise<CompletionList> {
     const { name, languageId } = FILE_KINDS[kind];
     const textDocument = { uri: pathToFileURL(join(folder, name)).href, version: ++version };
     const text = marked.replace('‸', '');
@@ -101,7 +101,8 @@ async function startEditor(isConnected: boolean, { mayReadCrds = true, failedGro
     open.add(kind);
     const { line, character } = cursorIn(marked);
     const position = { line, character };
-    return client.rpc.sendRequest('textDocument/completion', { textDocument, position });
+    const context = trigger && { triggerKind: 2, triggerCharacter: trigger };
+    return client.rpc.sendRequest('textDocument/completion', { textDocument, position, context });
   }
 
   /** The text after accepting each row that the editor shows at the end of `text`. */
@@ -171,14 +172,13 @@ describe.each([
     const faults: string[] = [];
     let offered = 0;
     for (const kind of Object.keys(FILE_KINDS) as FileKind[]) {
-      const acceptsOnEnter = settingFor(kind, 'editor.acceptSuggestionOnEnter') !== 'off';
-      const server = { triggers: TRIGGERS, match, list: (text: string) => editor.list(kind, text) };
+      const server = { triggers: TRIGGERS, match, list: editor.list.bind(undefined, kind) };
       for (const typing of await drawTypings(kind)) {
         const { outcome, result, rest, offers } = await pressKeys(server, typing);
         const [before, behind] = typing.end;
         const place = `${kind}, ${typing.way}: ${before.trim()}‸${behind}`;
         expect(rest, place).toBe(behind);
-        if (acceptsOnEnter && outcome !== 'new line') {
+        if (outcome !== 'new line') {
           faults.push(`${place} → ${result.trim()} (${outcome})`);
         }
 
@@ -208,8 +208,7 @@ it.each([
   expect(first?.command !== undefined).toBe(wanted.includes('=‸'));
 });
 
-it("leaves Enter and the file's words out of a query file, where Tab takes the best offer", async () => {
-  expect(settingFor('query', 'editor.acceptSuggestionOnEnter')).toBe('off');
+it("leaves the file's words out of a query file, where Tab takes the best offer", async () => {
   expect(settingFor('query', 'editor.wordBasedSuggestions')).toBe('off');
   const { offers, list } = await startEditor(false);
   expect((await offers('kubectl get deploym'))[0]).toBe('kubectl get deployments');
@@ -228,26 +227,13 @@ it.each([
   expect((await offers(text, 'yamlQuery'))[0]).toBe(first);
 });
 
-it.each([
-  ['resource: ‸', true],
-  ['resource: pods\nfollow: ‸', true],
-  ['resource: pods\nnamespace: ‸', false],
-])('lets Enter fill a gap of a query only if it cannot stay empty: %j', async (marked, fills) => {
-  const { list } = await startEditor(false);
-  const [first] = (await list('yamlQuery', marked)).items;
-  expect(first?.preselect === true).toBe(fills);
-});
-
 it('does not offer to drop the group that was typed after a resource', async () => {
   const { offers } = await startEditor(false);
   expect(await offers('kubectl get deployments.apps')).not.toContain('kubectl get deployments');
 });
 
 it.each([
-  [
-    'manifest',
-    'apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec:\n  selector:\n    matchEx‸',
-  ],
+  ['manifest', 'apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec:\n  maxUnav‸'],
   ['script', 'kubectl get pods -n $NAMESP‸'],
   ['script', 'echo kubectl get pods -n prod‸'],
   ['script', 'kubectl get pods | grep Runn‸'],

@@ -4,7 +4,6 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { TextEdit } from 'vscode-languageserver/node';
-import { enterEndsLine } from '#protocol/names';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
@@ -21,13 +20,14 @@ interface Setting {
   readonly uri?: string;
   /** For a text that has a `|` of its own. */
   readonly cursor?: string;
+  readonly trigger?: string;
   readonly readWorkspace?: () => Promise<void>;
 }
 
 /** Completes at `|` in `app/open.yaml`. The lists omit the hidden row and the object's own name. */
 async function completeAt(
   marked: string,
-  { files = {}, uri, cursor = '|', ...rest }: Setting = {},
+  { files = {}, uri, cursor = '|', trigger, ...rest }: Setting = {},
 ) {
   const objects = new WorkspaceObjects();
   for (const [name, text] of Object.entries(files)) {
@@ -45,6 +45,7 @@ async function completeAt(
     document,
     document.positionAt(marked.indexOf(cursor)),
     new AbortController().signal,
+    trigger,
   );
   expect(all.map(({ sortText }) => sortText)).toEqual(all.map((it) => it.sortText).sort());
   const items = all.filter(
@@ -53,8 +54,6 @@ async function completeAt(
   return {
     isIncomplete,
     first: all[0],
-    endsLine: all[0]?.data === enterEndsLine,
-    fillsGap: all[0]?.preselect === true,
     afterTab: TextDocument.applyEdits(document, all[0] ? [all[0].textEdit as TextEdit] : []),
     commands: items.map(({ command }) => command?.command),
     labels: items.map(({ label }) => label),
@@ -367,22 +366,15 @@ const policy = (lines: string, name = 'shop'): string =>
   `${head('networking.k8s.io/v1', 'NetworkPolicy', `name: ${name}`)}  podSelector: {matchLabels: {app: shop}}\n  ingress: [{from: [{${lines}}]}]\n`;
 const TWO = { 'app/shop.yaml': app('shop'), 'app/till.yaml': app('till') };
 
-describe('the first item, which Enter accepts', () => {
+describe('the first item', () => {
   it.each([
     budget('\n    matchLabels:|'),
     service('\n    app:|'),
     service(' {"app":|}'),
+    service('\n    app: !|'),
     service('\n    team: red\n    app:|'),
-  ])('does not exist right after a colon: %j', async (text) => {
+  ])('does not exist right after a colon or a tag: %j', async (text) => {
     expect((await completeAt(text, shopBeside)).labels).toEqual([]);
-  });
-
-  it.each([
-    ['', true],
-    ['s', false],
-  ])('is preselected only in a gap: %j', async (typed, fillsGap) => {
-    const text = service(`\n    app: ${typed}|`, 'name: shop');
-    expect(await completeAt(text, shopBeside)).toMatchObject({ fillsGap, endsLine: !fillsGap });
   });
 
   it('matches no typed colon', async () => {
@@ -522,9 +514,9 @@ describe('the first item, which Enter accepts', () => {
 });
 
 /** No typed text matches it, so the editor shows no list. */
-const HIDDEN_ROW = { label: 'as typed', filterText: ' ', data: enterEndsLine };
+const HIDDEN_ROW = { label: 'as typed', filterText: ' ' };
 
-describe('Enter in an expression or a topologyKey', () => {
+describe('an expression or a topologyKey', () => {
   const pod = (spec: string): string => `${head('v1', 'Pod')}  ${spec}\n`;
   const term = (fields: string): string =>
     pod(
@@ -538,9 +530,9 @@ describe('Enter in an expression or a topologyKey', () => {
     [pod('topologySpreadConstraints: [{topologyKey: zo|}]'), 'topology.kubernetes.io/zone'],
     [term('matchFields: [{key: name|}]'), 'metadata.name'],
     [peer('"sha|"'), 'shard'],
-  ])('ends the line after a typed key: %j', async (text, offered) => {
+  ])('offers more after a typed key: %j', async (text, offered) => {
     const found = await completeAt(text, shopBeside);
-    expect(found).toMatchObject({ endsLine: true, isIncomplete: true });
+    expect(found).toMatchObject({ isIncomplete: true });
     expect(found.labels).toContain(offered);
   });
 
@@ -548,15 +540,11 @@ describe('Enter in an expression or a topologyKey', () => {
     [peer('|'), 'app'],
     [expression('operator: |'), 'In'],
   ])('fills %j', async (text, label) => {
-    expect(await completeAt(text, shopBeside)).toMatchObject({ first: { label }, endsLine: false });
+    expect(await completeAt(text, shopBeside)).toMatchObject({ first: { label } });
   });
 
-  it('ends the line after a whole operator, which is in another', async () => {
-    const found = await completeAt(expression('operator: In|'));
-    expect(found).toMatchObject({
-      labels: expect.arrayContaining(['NotIn']) as unknown,
-      endsLine: true,
-    });
+  it('offers a longer operator after a whole one', async () => {
+    expect((await completeAt(expression('operator: In|'))).labels).toContain('NotIn');
   });
 
   it.each(['key: rack|', 'key: kubernetes.io/hostname|', 'operator: DoesNotExist|'])(
@@ -573,7 +561,7 @@ describe('Enter in an expression or a topologyKey', () => {
     [service(' {sha|: x}'), service(' {shard: x}')],
   ])('completes a half-typed operator, or key of a map: %j', async (text, afterTab) => {
     const found = await completeAt(text, shopBeside);
-    expect(found).toMatchObject({ afterTab, endsLine: false });
+    expect(found).toMatchObject({ afterTab });
   });
 
   it('asks again at the next letter of an operator, which may end it', async () => {
@@ -581,7 +569,7 @@ describe('Enter in an expression or a topologyKey', () => {
   });
 });
 
-describe('Enter in a value', () => {
+describe('a value', () => {
   const peer = (labels: string): string => policy(`podSelector: {matchLabels: {${labels}}}`);
   const gateway = { 'app/a.yaml': workload('gateway', 'app: gateway, tier: edge') };
   const files = { ...gateway, 'app/b.yaml': app('web-api'), 'app/c.yaml': app('web') };
@@ -598,14 +586,11 @@ describe('Enter in a value', () => {
     [named('gateway', ' {app: gate|}'), files, 'gateway'],
     [named('gateway', ' {app: |gate}'), files, 'gateway'],
     [onNode('arm|'), {}, 'arm64'],
-  ])(
-    'ends the line after a typed value, and an empty one without evidence: %j',
-    async (text, files, offered) => {
-      const found = await completeAt(text, { files });
-      expect(found).toMatchObject({ endsLine: true, isIncomplete: true });
-      expect(found.labels).toContain(offered);
-    },
-  );
+  ])('offers more after a typed value, and for an empty one: %j', async (text, files, offered) => {
+    const found = await completeAt(text, { files });
+    expect(found).toMatchObject({ isIncomplete: true });
+    expect(found.labels).toContain(offered);
+  });
 
   it.each([
     ['a new value', 'shiny'],
@@ -621,7 +606,7 @@ describe('Enter in a value', () => {
     ['app: "gate|"', 'app: "gateway"'],
     ['app: gate|xx', 'app: gatewayxx'],
     ['ti|app: a', 'tierapp: a'],
-  ])('is not Tab, which takes the best offer and keeps what follows: %s', async (text, wanted) => {
+  ])('takes the best offer with Tab, and keeps what follows: %s', async (text, wanted) => {
     expect((await completeAt(peer(text), { files })).afterTab).toBe(peer(wanted));
   });
 
@@ -643,17 +628,59 @@ describe('Enter in a value', () => {
     [onNode('|'), 'amd64'],
   ])('fills %j, and asks again at the next letter', async (text, label) => {
     const found = await completeAt(text, { files });
-    expect(found).toMatchObject({ first: { label }, endsLine: false, isIncomplete: true });
+    expect(found).toMatchObject({ first: { label }, isIncomplete: true });
   });
 
   it.each([
-    [['gateway'], false],
-    [['gateway', 'proxy'], true],
-  ])("takes the cluster's value only if no other fits: %j", async (apps, endsLine) => {
-    const stored = storedIn(indexOf(apps.map((app) => ({ labels: { app, tier: 'edge' } }))));
-    const found = await completeAt(service(' {tier: edge, app: |}'), { stored });
-    expect(found).toMatchObject({ first: { label: 'gateway' }, endsLine });
+    ['app: gate|xx', ['gateway']],
+    ['shard: |x', ['1']],
+  ])('writes no quotes before the rest of a word: %s', async (text, values) => {
+    const { results } = await completeAt(peer(text), {
+      files: { ...gateway, ...shopBeside.files },
+    });
+    expect(results).toEqual(values.map((value) => peer(text.replace(/\w*\|/, value))));
   });
+});
+
+describe('a JSON manifest', () => {
+  const json = (selector: string): string =>
+    `{"apiVersion": "v1", "kind": "Service", "spec": {"selector": {${selector}}}}`;
+
+  it.each([
+    ['"app": |', '"app": "shop"'],
+    ['"app": sh|', '"app": "shop"'],
+    ['"app": "sh|"', '"app": "shop"'],
+    ['"app": "shop", sh|', '"app": "shop", "shard": '],
+  ])('gets its quotes with an offer: %s', async (text, wanted) => {
+    expect((await completeAt(json(text), shopBeside)).afterTab).toBe(json(wanted));
+  });
+
+  it('filters by the text without quotes', async () => {
+    const stored = storedIn(indexOf([{ labels: { app: 'live' } }]));
+    expect((await completeAt(json('"app": |'), { stored })).filters).toEqual(['live']);
+  });
+
+  it.each([
+    json('"app": sh|x'),
+    '{"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization", "patches": [{"target": {"labelSelector": |}}]}',
+  ])('gets no offer that cannot bring its quotes: %s', async (text) => {
+    const stored = storedIn(indexOf([{ labels: { app: 'shop' } }]));
+    expect((await completeAt(text, { ...shopBeside, stored })).first).toMatchObject(HIDDEN_ROW);
+  });
+});
+
+it.each([
+  [' ', '\n    |app: shop', false],
+  [' ', '\n    |"app": shop', false],
+  ['{', ' {|app: shop}', false],
+  [' ', ' {app: |}', true],
+  [' ', '\n    app: | # note', true],
+  [' ', ' {app: |, team: red}', true],
+  ['{', ' {|}', true],
+  ['"', ' {app: "|x"}', true],
+])('after %j in %j, opens a list: %s', async (trigger, selector, opens) => {
+  const { labels } = await completeAt(service(selector), { ...shopBeside, trigger });
+  expect(labels.length > 0).toBe(opens);
 });
 
 describe('what an item selects', () => {

@@ -4,6 +4,7 @@ import { contains, type Span } from '#common/sourceText/span';
 import type { CompletionContext, SelectorTarget, CompletionKind } from '../../model';
 import { fieldCursorAt, labelCursorAt } from '../../selectors/completion';
 import { type MappedText, documentSpan, wordEncoding } from '#common/sourceText/mappedText';
+import type { TextEncoding } from '#common/sourceText/encodeText';
 import { columnOf } from '#common/sourceText/lines';
 import { findControlCharacter, tryParseYaml } from '../../yaml/parseYaml';
 import { maskTemplates } from '../../yaml/templates';
@@ -50,8 +51,6 @@ export interface ManifestCompletionContext extends CompletionContext {
   readonly policyLabels?: PodLabels | undefined;
   /** A chart's helper writes some labels of the selector. */
   readonly hasCall?: boolean;
-  /** The cursor is in a map of labels, where a key is followed by a colon and a value. */
-  readonly isInMap?: boolean;
   /** Set if the selector is still empty. */
   readonly layout?: LabelsLayout | undefined;
 }
@@ -244,7 +243,7 @@ export class CompletionFinder {
     const block = this.layoutIn(value, anchor);
     const hasCall = callsIn(this.tree, this.text, anchor, value).length > 0;
     const layout = hasCall ? undefined : block;
-    const map = { target, layout, hasCall, isInMap: true };
+    const map = { target, layout, hasCall };
     if (isScalar(value.node) && block !== undefined) {
       this.complete(value.node, { ...map, kind: 'labelKey', isKey: true });
     }
@@ -344,6 +343,12 @@ export class CompletionFinder {
     this.besideTemplate(mapped);
     if (mapped === undefined || plain === undefined) return;
 
+    // In JSON, a part of a selector cannot bring the quotes of the whole.
+    if (this.tree.isJson && mapped.encoding === 'yaml') {
+      this.offerNothing();
+      return;
+    }
+
     const cursorAt = kind === 'label' ? labelCursorAt : fieldCursorAt;
     const context = cursorAt(plain.text, plain.cursor);
     if (context === undefined) return;
@@ -364,13 +369,22 @@ export class CompletionFinder {
     if (wanted.kind === 'labelValue') this.besideTemplate(mapped);
     if (mapped === undefined || plain === undefined) return;
 
-    // After a key's colon comes Enter, which would accept the first item.
+    // A value needs a space after its key's colon.
     if (this.text.charAt(this.at - 1) === ':') return;
+
+    // A completion would become a part of the tag that `!` begins.
+    if (isScalar(node) && node.tag !== undefined) return;
 
     const span = plain.place({ start: 0, end: plain.text.length });
 
     // The parser joined two lines by mistake.
     if (this.tree.text.slice(span.start, span.end + CURSOR_MARK.length).includes('\n')) return;
+
+    const encoding = this.scalarEncoding(mapped, plain);
+    if (encoding === undefined) {
+      this.offerNothing();
+      return;
+    }
 
     this.found ??= {
       key: '',
@@ -381,10 +395,20 @@ export class CompletionFinder {
       // The colon of a quoted key belongs behind the quote, where no completion writes.
       ...(isKey === true &&
         !/["']/.test(this.tree.text.charAt(span.start - 1)) && { suffix: ': ' }),
-      ...(layout && mapped.encoding === 'yaml' && !this.tree.isJson && { layout }),
+      ...(layout && encoding === 'yaml' && { layout }),
       typed: plain.text.slice(0, plain.cursor),
-      encoding: mapped.encoding ?? 'word',
+      encoding,
     };
+  }
+
+  /** How to write a completion into a scalar. Undefined if none would be valid. */
+  private scalarEncoding({ encoding }: MappedText, plain: MarkedText): TextEncoding | undefined {
+    if (encoding !== 'yaml') return encoding ?? 'word';
+
+    // The rest of the scalar stays, and must not follow a closing quote.
+    const isAtEnd = plain.cursor === plain.text.length;
+    if (this.tree.isJson) return isAtEnd ? 'json' : undefined;
+    return isAtEnd ? 'yaml' : 'word';
   }
 
   /** Offers nothing in a value that a template partly writes. */

@@ -14,7 +14,7 @@ function completed(marked: string): string | undefined {
   const text = marked.slice(0, offset) + marked.slice(offset + 1);
   const spot = new ManifestFile(text).completionContextAt(offset);
   if (spot === undefined) return undefined;
-  const { items } = completionItems(spot, { index, namespaces: [], customResources: [] });
+  const items = completionItems(spot, { index, namespaces: [], customResources: [] });
   expect(items.map((offer) => offer.label)).toEqual(['tier']);
   return applyEdits(text, [items[0]!.edit]);
 }

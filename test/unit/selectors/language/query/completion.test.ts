@@ -244,5 +244,5 @@ it.each([
   const typed = 'GET /api/v1/pods?labelS';
   const context = new QueryFile(typed + behind).completionContextAt(typed.length);
   const known = { index: undefined, namespaces: [], customResources: [] };
-  expect(completionItems(context!, known).items[0]?.edit.text).toBe(wanted);
+  expect(completionItems(context!, known)[0]?.edit.text).toBe(wanted);
 });

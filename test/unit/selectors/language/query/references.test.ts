@@ -32,6 +32,21 @@ describe('a reference to the token of another query', () => {
     expect(found(text)[0]).toMatchObject(['query', expect.stringMatching(/^\{\{x\./), message]);
   });
 
+  it.each(['{{a.continue}}}}', '{{a.continue}', '{a.continue}', 'a.continue}}', '{{}}'])(
+    'gets one message about its braces: %s',
+    (token) => {
+      const message = 'A reference has two braces on each side: write {{name.continue}}.';
+      const text = `# @name a\n${page}\n###\n${page} --continue=${token}`;
+      expect(found(text)).toEqual([['query', token, message]]);
+    },
+  );
+
+  it.each(['a.continue', `'{"v":1}'`, '"${TOKEN}"'])('is not what %s is taken for', (token) => {
+    const text = `# @name a\n${page}\n###\n${page} --continue=${token}`;
+    expect(found(text)).not.toEqual([]);
+    expect(found(text).join()).not.toContain('braces');
+  });
+
   it('is validated like a literal continue token', () => {
     const text = `# @name a\n${page}\n###\n${next('a')} --resource-version 5`;
     expect(found(text)).toEqual([

@@ -42,17 +42,16 @@ const known = (more: Partial<StoredNames> = {}): StoredNames => ({
 const shown = (offers: readonly CompletionItem[]) =>
   offers.map(({ label, detail }) => [label, detail]);
 const offered = (more: Partial<CompletionContext>, from: StoredNames = known()) =>
-  shown(completionItems(spot(more), from).items);
+  shown(completionItems(spot(more), from));
 
 describe('label completion', () => {
   it('offers the stored keys with their counts, most frequent first', () => {
-    const { items, complete } = completionItems(spot({}), known());
+    const items = completionItems(spot({}), known());
     expect(shown(items)).toEqual([
       ['tier', '1,299 of 1,300 Pods'],
       ['app', '1,204 of 1,300 Pods'],
       ['example.com/x', '1 of 1,300 Pods'],
     ]);
-    expect(complete).toBe(true);
     expect(items.map(({ sortText }) => sortText)).toEqual(['0000', '0001', '0002']);
     expect(items[1]).toMatchObject({ edit: { span, text: 'app' }, filterText: 'app' });
   });
@@ -90,7 +89,7 @@ describe('label completion', () => {
       completionItems(
         spot({ kind, key, typed: 'ex'.slice(0, key === '' ? 2 : 0), encoding }),
         known(),
-      ).items[0];
+      )[0];
     expect(at('percent', 'labelKey')).toMatchObject({
       label: 'example.com/x',
       filterText: 'example.com/x example.com%2Fx',
@@ -107,7 +106,7 @@ describe('label completion', () => {
   it('offers an empty value only where it can be quoted', () => {
     const from = known({ index: indexOf([{ labels: { canary: '' } }]) });
     const value = { kind: 'labelValue', key: 'canary' } as const;
-    expect(completionItems(spot({ ...value, encoding: 'yaml' }), from).items).toMatchObject([
+    expect(completionItems(spot({ ...value, encoding: 'yaml' }), from)).toMatchObject([
       { label: "''", edit: { text: "''" } },
     ]);
     expect(offered(value, from)).toEqual([]);
@@ -125,17 +124,15 @@ describe('label completion', () => {
     expect(offered({ kind: 'labelValue', key: 'ok' }, from)).toEqual([]);
   });
 
-  it('returns at most 200 items and marks the list as incomplete', () => {
+  it('returns at most 200 items', () => {
     const labels = Object.fromEntries(Array.from({ length: 250 }, (_, i) => [`key-${i}`, 'x']));
     const from = known({ index: indexOf([{ labels }]) });
     const all = completionItems(spot({}), from);
-    expect(all.items).toHaveLength(200);
-    expect(all.complete).toBe(false);
+    expect(all).toHaveLength(200);
     const alreadyUsed = Object.keys(labels).slice(0, 50);
     const rest = completionItems(spot({ alreadyUsed }), from);
-    expect(rest.items).toHaveLength(200);
-    expect(rest.complete).toBe(true);
-    expect(rest.items.some(({ label }) => alreadyUsed.includes(label))).toBe(false);
+    expect(rest).toHaveLength(200);
+    expect(rest.some(({ label }) => alreadyUsed.includes(label))).toBe(false);
   });
 });
 
@@ -190,7 +187,7 @@ describe('field completion', () => {
 
   it('escapes the special characters of field selectors', () => {
     const odd = known({ index: indexOf([{ fields: { 'spec.nodeName': 'a,b=c\\' } }]) });
-    const { items } = completionItems(spot({ kind: 'fieldValue', key: 'spec.nodeName' }), odd);
+    const items = completionItems(spot({ kind: 'fieldValue', key: 'spec.nodeName' }), odd);
     expect(items).toMatchObject([{ label: 'a,b=c\\', edit: { text: 'a\\,b\\=c\\\\' } }]);
   });
 });

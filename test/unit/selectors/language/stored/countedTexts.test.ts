@@ -11,7 +11,7 @@ function counted(counts: Readonly<Record<string, number>>): CountedTexts {
 }
 
 const names = (texts: CountedTexts, typed: string, most = 100) =>
-  texts.find(typed, most).texts.map(({ text }) => text);
+  texts.find(typed, most).map(({ text }) => text);
 
 describe('CountedTexts', () => {
   const texts = counted({
@@ -57,17 +57,11 @@ describe('CountedTexts', () => {
     expect(names(texts, 'zz')).toEqual([]);
   });
 
-  it('reports whether there are more results than the limit', () => {
-    expect(texts.find('', 7).more).toBe(false);
-    expect(texts.find('', 6).more).toBe(true);
-    expect(texts.find('name', 1)).toEqual({
-      texts: [{ text: 'app.kubernetes.io/name', count: 40 }],
-      more: true,
-    });
-    expect(texts.find('name', 3).more).toBe(false);
-    expect(texts.find('name', 2)).toMatchObject({ texts: { length: 2 }, more: false });
-    // The search stops once it has enough prefix matches.
-    expect(texts.find('tier', 1)).toMatchObject({ texts: { length: 1 }, more: true });
+  it('returns no more texts than the limit', () => {
+    expect(texts.find('', 6)).toHaveLength(6);
+    expect(texts.find('name', 1)).toEqual([{ text: 'app.kubernetes.io/name', count: 40 }]);
+    expect(texts.find('name', 3)).toHaveLength(2);
+    expect(texts.find('app', 1)).toHaveLength(1);
   });
 
   it('looks up counts and indexes by exact text', () => {
@@ -89,7 +83,7 @@ describe('CountedTexts', () => {
           .filter((each) => each.startsWith(typed))
           .map((each) => ({ text: each, count: all.countOf(each) }))
           .sort((a, b) => b.count - a.count || (a.text < b.text ? -1 : 1));
-        const { texts, more } = all.find(typed, most);
+        const texts = all.find(typed, most);
         expect(texts.slice(0, beginning.length)).toEqual(beginning.slice(0, most));
         const isWithin = (each: string) => {
           let rest = each.toLowerCase();
@@ -103,8 +97,6 @@ describe('CountedTexts', () => {
         expect(texts.length).toBe(Math.min(most, fitting.length));
         expect(texts.every((each) => fitting.includes(each.text))).toBe(true);
         expect(new Set(texts.map((each) => each.text)).size).toBe(texts.length);
-        if (fitting.length > most) expect(more).toBe(true);
-        if (fitting.length < most) expect(more).toBe(false);
       }),
     );
   });
