@@ -9,6 +9,7 @@ import { decryptedTarget } from '#engine/lists/targets/decryptedTarget';
 import type { ObjectAttributes } from '#engine/store/interfaces';
 import { FIRST_PAGE_SIZE } from '#engine/samples/sampleBudget';
 import { sampleRange } from '#engine/samples/sampleRange';
+import { isRarelyLarge } from '../ownPages';
 import type { IndexRequest } from './indexRequest';
 
 /**
@@ -44,8 +45,9 @@ export async function readStoredIndex(
 
   const request = plainRequest(target.name, resource.namespace ?? '', 1n);
   const start = listForTarget(request, target).keyPrefix;
+  const sample = { ...size, hasShortPages: !isRarelyLarge(target.name) };
   const { keys, places, isFair } = await sampleRange(
-    { etcd: connection.reader, start, end: prefixEnd(start), sample: size, signal, onExamined },
+    { etcd: connection.reader, start, end: prefixEnd(start), sample, signal, onExamined },
     inspect,
   );
   if (decoded === 0 && problems[0] !== undefined) throw problems[0];
