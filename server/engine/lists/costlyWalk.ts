@@ -29,7 +29,9 @@ export function findCostlyWalk(
   limit: bigint,
   byteBudget: number,
 ): CostlyWalk | undefined {
-  const first = requests.find(({ count, endKey }) => count !== undefined && endKey !== undefined);
+  const first = requests.find(
+    ({ count, endKey, sample }) => count !== undefined && endKey !== undefined && !sample,
+  );
   if (first === undefined || total.continueToken === '') return undefined;
 
   const pages = Number(first.count) / total.examined;

@@ -13,6 +13,7 @@ import {
   withoutValues,
   type ListEngine,
   type NonObjectCounts,
+  type PreparedList,
 } from '#engine/lists/prepare';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { Cannot } from '#protocol/connections/sources';
@@ -20,9 +21,11 @@ import { isStoreError } from '#engine/store/errors';
 import { createStore } from '#engine/store/list/list';
 import { isUnfiltered } from '#engine/store/items/predicate';
 import { readKeys } from '#engine/store/reads/readPages';
+import { SpanReader } from '#engine/store/reads/spanChunks';
 import { isTransient } from '#engine/store/watch/watchErrors';
 import { definitionNames, MAX_CRDS, type StorageRead } from '#engine/lists/targets/definitions';
 import { discoverPrefixes, type StoredPrefix } from '#engine/lists/targets/discover';
+import { findNamespaceRanges, isOfWholeNamespace } from '#engine/lists/targets/namespaceRanges';
 import { toDiscoveredResource } from '#engine/lists/targets/storedKeys';
 import { checkTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
 import { RecentLists } from './recentLists';
@@ -65,7 +68,11 @@ export function etcdSource(
       const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
       const config = storeConfig(list, etcd, engine, nonObjects);
       const keysOnly = wantsKeys && isUnfiltered(list.options.predicate);
-      const store = recentLists.track(createStore(keysOnly ? withoutValues(config) : config));
+      const listing = {
+        ...(keysOnly ? withoutValues(config) : config),
+        spans: spansOf(list, root),
+      };
+      const store = recentLists.track(createStore(listing));
       const reading = { etcd: reader, isSnapshot: etcd.snapshot !== undefined, keysOnly };
       return Promise.resolve({ ...reading, store, config, nonObjects, servedFrom: 'etcd' });
     },
@@ -112,6 +119,15 @@ export function etcdSource(
     namespaces: (signal) => readNamespaces(storage(signal)),
     close: () => reader.close(),
   };
+}
+
+function spansOf(list: PreparedList, root: string): SpanReader | undefined {
+  if (!isOfWholeNamespace(list, root)) return undefined;
+
+  const { keyPrefix, request } = list;
+  return new SpanReader((etcd, signal) =>
+    findNamespaceRanges({ etcd, signal }, keyPrefix, request.namespace),
+  );
 }
 
 function plainEngine(): ListEngine {

@@ -5,8 +5,8 @@
  * Upstream: `store.GetList` in `pkg/storage/etcd3/store.go`.
  */
 import { appendChunk } from './appendChunk';
-import { chooseChunks, type ChosenChunks } from './chooseChunks';
-import type { ListChunk } from '../reads/chunks';
+import { chooseChunks } from './chooseChunks';
+import type { ListChunk, ReadRange } from '../reads/chunks';
 import { emptyPage, inconsistentReply } from '../errorTexts';
 import { failList, finalizeList, refuseList } from './finalize';
 import { guardUnlimitedRead } from '../reads/guard';
@@ -39,8 +39,7 @@ async function getList<T>(
   // Start at the key and revision in the continue token; without a token, at the first key.
   const run = acceptOrRefuse(config, options, hooks, receipt);
   try {
-    const { chunks, streamed } = await openChunks(config, run);
-    run.streamed = streamed;
+    const chunks = await openChunks(config, run);
 
     // Each turn takes a stream's next message, or reads the next page: `pagedChunks` doubles its size.
     for await (const chunk of chunks) {
@@ -77,12 +76,24 @@ function acceptOrRefuse<T>(
   }
 }
 
-function openChunks<T>(config: StoreConfig<T>, run: ListRun<T>): Promise<ChosenChunks> {
-  const { options, hooks, read, position, continueKey, progress } = run;
+type Chunks = AsyncIterable<ListChunk>;
+
+async function openChunks<T>(config: StoreConfig<T>, run: ListRun<T>): Promise<Chunks> {
+  const { options, read, position, continueKey } = run;
+  const range = { revision: position.revision, limit: options.predicate.limit, continueKey };
+  const open = (part: ReadRange): Promise<Chunks> => openRange(config, run, part);
+  return config.spans && options.recursive ? config.spans.chunks(read, range, open) : open(range);
+}
+
+async function openRange<T>(
+  config: StoreConfig<T>,
+  run: ListRun<T>,
+  range: ReadRange,
+): Promise<Chunks> {
+  const { options, hooks, read, progress } = run;
   const { limit } = options.predicate;
   const { settings = {} } = options;
-  const range = { revision: position.revision, limit, continueKey };
-  return chooseChunks({
+  const { chunks, streamed } = await chooseChunks({
     read,
     range,
     options,
@@ -97,6 +108,8 @@ function openChunks<T>(config: StoreConfig<T>, run: ListRun<T>): Promise<ChosenC
       ? () => guardUnlimitedRead(read, range, settings.measured)
       : undefined,
   });
+  run.streamed = streamed;
+  return chunks;
 }
 
 /** Counts a chunk and checks its revision (rules O4, P3, P9). */
@@ -134,7 +147,7 @@ async function appendMatches<T>(run: ListRun<T>, chunk: ListChunk): Promise<bool
     return await appendChunk(run.append, chunk.kvs, run.progress, () => flushItems(run));
   } finally {
     const { returned, fetched, examined } = run.progress;
-    chunk.request.matched(returned - before, fetched - examined);
+    chunk.request?.matched(returned - before, fetched - examined);
   }
 }
 

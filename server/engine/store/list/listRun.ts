@@ -6,6 +6,7 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { AppendContext, ListProgress } from './appendChunk';
 import type { ReadContext } from '../reads/chunks';
+import type { SpanReader } from '../reads/spanChunks';
 import { tokenEncoder } from '../tokens/continueToken';
 import { itemErrors, type ItemErrors } from '../items/itemErrors';
 import type {
@@ -48,6 +49,8 @@ export interface StoreConfig<T> {
    * items' sizes mean nothing. The guard still samples values: before 3.7, etcd loads them anyway.
    */
   readonly keysOnly?: boolean;
+  /** Not in upstream: reads only those parts of the range that can have matches. */
+  readonly spans?: SpanReader | undefined;
 }
 
 /** The list's position in etcd. */

@@ -17,7 +17,7 @@ export interface PageOptions {
 
 function readPage(
   context: ReadContext,
-  { revision, limit, continueKey }: ReadRange,
+  { revision, limit, continueKey, end }: ReadRange,
   recursive: boolean,
 ): Promise<RecordedReply> {
   const { keyPrefix, keysOnly } = context;
@@ -25,7 +25,8 @@ function readPage(
   if (!recursive) return recordedRange(context, 'get', { key: keyPrefix, limit: 1n, ...shared });
 
   const key = continueKey ?? prefixStart(keyPrefix);
-  return recordedRange(context, 'list', { key, rangeEnd: prefixEnd(keyPrefix), limit, ...shared });
+  const rangeEnd = end ?? prefixEnd(keyPrefix);
+  return recordedRange(context, 'list', { key, rangeEnd, limit, ...shared });
 }
 
 /** The key at which the next page starts. It is a copy: a view would keep the whole page in memory. */
@@ -86,6 +87,6 @@ export async function* pagedChunks(
     // The list is still short. Double the page, so that rare matches need few requests (rule P1).
     const next = customSize === undefined ? doublePageSize(range.limit) : customSize(range.limit);
     const limit = maxKeys !== undefined && next > maxKeys ? maxKeys : next;
-    range = { revision, continueKey, limit };
+    range = { ...range, revision, continueKey, limit };
   }
 }

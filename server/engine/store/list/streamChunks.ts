@@ -41,7 +41,7 @@ export async function nextStep(iterator: AsyncIterator<RangeStreamChunk>): Promi
 export function openStream(context: ReadContext, range: ReadRange): OpenStream {
   const { etcd, keyPrefix, keysOnly, receipt, clock } = context;
   const key = range.continueKey ?? prefixStart(keyPrefix);
-  const rangeEnd = prefixEnd(keyPrefix);
+  const rangeEnd = range.end ?? prefixEnd(keyPrefix);
   const { limit, revision } = range;
   const request = new StreamRequest(receipt, {
     operation: 'listStream',

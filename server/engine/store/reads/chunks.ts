@@ -15,7 +15,8 @@ export interface ListChunk {
   /** etcd's count of keys left in the range, this batch included. */
   readonly count: bigint;
   readonly hasMore: boolean;
-  readonly request: OpenRequest;
+  /** Absent for an empty chunk that only ends the list. */
+  readonly request?: OpenRequest;
 }
 
 /** What a paged or streamed read needs from its list. */
@@ -40,4 +41,6 @@ export interface ReadRange {
   /** The most keys in one etcd request: the page size, or a stream's total. 0 is no limit. */
   readonly limit: bigint;
   readonly continueKey: Uint8Array | undefined;
+  /** By default, the end of the list's prefix. */
+  readonly end?: Uint8Array | undefined;
 }

@@ -48,7 +48,7 @@ async function measure(context: ReadContext, range: ReadRange): Promise<RangeMea
   const { revision, continueKey } = range;
   const read = {
     key: continueKey ?? prefixStart(keyPrefix),
-    rangeEnd: prefixEnd(keyPrefix),
+    rangeEnd: range.end ?? prefixEnd(keyPrefix),
     revision,
   };
   try {

@@ -1,5 +1,5 @@
 /** One unary etcd read, recorded in the receipt and the metrics. */
-import type { RangeReply, RangeRequest } from '#engine/etcd/interfaces';
+import type { CallOptions, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 import type { ReadContext } from './chunks';
 import { failureReason } from '../receipt/failureReason';
 import type { Operation } from '../interfaces';
@@ -18,6 +18,8 @@ export type RangeContext = Pick<
 > & {
   /** Marks the read as our own sample. */
   readonly sample?: true;
+  /** What our own read makes etcd load, for the client's queue. */
+  readonly load?: CallOptions | undefined;
 };
 
 /**
@@ -46,7 +48,13 @@ export async function recordedRange(
   let reason: string | undefined;
   try {
     const { onSent, onBytes } = request;
-    const reply = await etcd.range(range, { signal, serializable, onSent, onBytes });
+    const reply = await etcd.range(range, {
+      ...context.load,
+      signal,
+      serializable,
+      onSent,
+      onBytes,
+    });
     request.reply(reply);
     return { reply, request };
   } catch (error) {

@@ -66,6 +66,23 @@ export function recordedError(error: unknown): RecordedError {
 /** Output that took less than this, or than a tenth of a stream's time, is not worth a mention. */
 const MIN_OUTPUT_MS = 250;
 
+interface Interval {
+  readonly startedAt: number;
+  readonly durationMs: number;
+}
+
+/** How long at least one of these requests ran. Those that run side by side count once. */
+function busyMs(requests: readonly Interval[]): number {
+  let [total, endsAt] = [0, -Infinity];
+  for (const { startedAt, durationMs } of requests.toSorted((a, b) => a.startedAt - b.startedAt)) {
+    const overlapMs = Math.max(0, endsAt - startedAt);
+    total += Math.max(0, durationMs - overlapMs);
+    endsAt = Math.max(endsAt, startedAt + durationMs);
+  }
+
+  return total;
+}
+
 export class ReceiptBuilder {
   /** How long the list has waited for its rows to be drawn or printed. */
   outputMs = 0;
@@ -73,6 +90,7 @@ export class ReceiptBuilder {
   private readonly records: RequestRecord[] = [];
   private readonly startedAt: number;
   private largestReply = 0;
+  private readonly sampleTimes: Interval[] = [];
 
   constructor(
     private readonly clock: Clock,
@@ -156,6 +174,7 @@ export class ReceiptBuilder {
       done: () => {
         const isStopped = streamed && !this.isComplete;
         if (open) update({ arriving: undefined, ...(isStopped && untaken()) }, 'done');
+        if (record.sample) this.sampleTimes.push({ startedAt, durationMs: record.durationMs });
         open = false;
       },
     };
@@ -178,7 +197,7 @@ export class ReceiptBuilder {
       requests: this.records.length,
       counted: sum(this.records.map(({ count = 0n, sample }) => (sample ? 0 : Number(count)))),
       ...(refusedStreams === 0 ? {} : { refusedStreams }),
-      ...(samples && { samples }),
+      ...(samples && { samples: { ...samples, durationMs: busyMs(this.sampleTimes) } }),
       largestReplyBytes: this.largestReply,
       durationMs: this.clock.monotonic() - this.startedAt,
     };

@@ -82,5 +82,5 @@ it('matches no labels against values that are not objects, and counts those', as
   const query = { resource: '/registry/', namespace: 'shop', labelSelector: '!app' };
   const { keys, notices } = await list(query, mixed);
   expect(keys).toEqual(['configmaps/shop/a']);
-  expect(notices).toContainEqual({ kind: 'nonObjects', values: 3, encoded: 2 });
+  expect(notices).toContainEqual({ kind: 'nonObjects', values: 2, encoded: 1 });
 });
