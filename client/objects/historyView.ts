@@ -193,10 +193,14 @@ function foldedRows(history: History, toRow: (change: Change) => HistoryRow): Hi
 }
 
 function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
-  const { revision, type, writer, time } = change;
-  const label =
-    `Revision ${revision} ${type} ${key === undefined ? change.key : fieldsText(change)}`.trim();
-  const facts = [change.existsAgain && 'exists again', writer ?? writerText(change), time];
+  const { revision, type, writer, time, name, existsAgain } = change;
+  const event = `Revision ${revision} ${type}`;
+
+  // The side bar cuts a row at its end, so a list of deleted objects begins with their names.
+  const isOfOneKey = key !== undefined;
+  const label = isOfOneKey ? `${event} ${fieldsText(change)}`.trim() : cellText(name || change.key);
+  const place = isOfOneKey ? [] : [change.key, `${type} at revision ${revision}`];
+  const facts = [existsAgain && 'exists again', ...place, writer ?? writerText(change), time];
   const description = cellText(facts.filter(Boolean).join(' · '));
   return {
     label,

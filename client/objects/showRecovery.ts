@@ -2,12 +2,14 @@
 import { window, workspace } from 'vscode';
 import type { ConnectionHandle, WithHandle } from '#protocol/messages/handle';
 import { replayQuestion } from '#protocol/reports/history';
-import { RecoverySubject } from '#protocol/messages/historyParams';
-import { fits } from '#protocol/messages/schema';
-import { confirmed } from '../common/notices';
+import { RecoverySubject, type RecoverParams } from '#protocol/messages/historyParams';
+import { fits, type TypeOf } from '#protocol/messages/schema';
+import { confirmed, showWarning } from '../common/notices';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { ObjectDocuments } from './objectDocuments';
+
+const MADE_AGAIN = 'This namespace was made again, so these manifests are those of the new one.';
 
 const SECRET_CHOICES = [
   { label: 'Leave Secrets out', detail: 'The recovery will be incomplete', isShown: false },
@@ -35,7 +37,14 @@ export async function showRecovery(
   const { handle, ...subject } = recovery ?? { namespace, handle: open };
   if (!fits(RecoverySubject, subject)) throw refused('Choose an object or a namespace.');
 
-  let params = { handle, subject, confirmed: false, showSecrets: false };
+  await openRecovery(lsp, { handle, subject, confirmed: false, showSecrets: false });
+}
+
+async function openRecovery(
+  lsp: LspCaller,
+  first: WithHandle<TypeOf<typeof RecoverParams>>,
+): Promise<void> {
+  let params = first;
   let result = await lsp.request('etcdList/recover', params);
   if (result.toReplay && (await confirmed(replayQuestion(result.toReplay), 'Search'))) {
     params = { ...params, confirmed: true };
@@ -54,4 +63,12 @@ export async function showRecovery(
 
   const document = await workspace.openTextDocument({ language: 'yaml', content: result.text });
   await window.showTextDocument(document);
+
+  const { earlierRevision: revision } = result;
+  if (revision === undefined) return;
+
+  const button = `Show revision ${revision}`;
+  if ((await showWarning(MADE_AGAIN, button)) === button) {
+    await openRecovery(lsp, { ...params, subject: { ...params.subject, revision } });
+  }
 }

@@ -1,21 +1,22 @@
 /** Tells the user how to keep the disks, what the file lacks, how to create it, and what to check. */
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
-import { wrapText } from '#common/text/wrapText';
 import { replayCostText, searchedText, type Unsearched } from '#protocol/reports/history';
 import { checks } from './account/doubts';
 import { lacks, obstacles } from './account/lacks';
+import { heldLines, notDeletedLines } from './account/opening';
 import { chooseStep, createSteps, mayLoseDisks, retainStep } from './account/steps';
-import { labelled, listObjects, numbered, section } from './account/wording';
-import { unnumbered, utcTime, volumeNamed } from './account/wording';
-import type { AccountOptions, ListObjects } from './account/wording';
+import { labelled, listObjects, numbered, section, volumeNamed } from './account/wording';
+import type { AccountOptions, Item, ListObjects } from './account/wording';
 import { CHANGE_TEXTS, describeChosenValue, type Change } from './manifests/changes';
 import type { PlanEntry, Reason } from './manifests/model';
 import type { Recovery } from './recover';
 import { builtInKindOf, missingConsent, type Verdict } from './verdict';
 
-/** A longer line is cut off in an editor beside the side bar. */
-const COMMENT_WIDTH = 80;
+const NUMBERING = 'The steps have their numbers from docs/backups.md. Skipped ones do not apply.';
+
+/** A heading and its items. */
+type Section = readonly [string, readonly Item[]];
 
 /**
  * The summary of a recovery: its verdict, findings and steps, as lines without control characters. The
@@ -26,13 +27,12 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   const unsearched = missingConsent(recovery);
   if (unsearched) return [...consentLines(recovery, unsearched, options), ...numbered(firstSteps)];
 
-  // The numbers are those of the guide, which begins with the disks.
-  const layOut = mayLoseDisks(recovery) ? numbered : unnumbered;
   const lines = [
+    ...heldLines(recovery, options),
     ...notDeletedLines(recovery),
     verdictLine(recovery, options),
     ...numbered(firstSteps),
-    ...findingLines(recovery, options),
+    ...findings(recovery, options).flatMap(([heading, items]) => section(heading, items)),
   ];
   if (recovery.verdict === 'diskTaken') return lines;
 
@@ -41,25 +41,15 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   if (isInCluster && !mayLoseDisks(recovery)) return lines;
 
   if (recovery.verdict !== 'blocked') {
-    return [...lines, ...layOut(createSteps(recovery, options))];
+    return [...lines, NUMBERING, ...numbered(createSteps(recovery, options))];
   }
 
   const namesakes = recovery.search.gaps.find((gap) => gap.kind === 'namesakes')?.namesakes;
-  if (namesakes) return [...lines, ...layOut([chooseStep(namesakes, options)])];
+  if (namesakes) return [...lines, NUMBERING, ...numbered([chooseStep(namesakes, options)])];
 
   const heading =
     recovery.plan.manifests.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
   return [...lines, ...section(heading, obstacles(recovery, options))];
-}
-
-/** Says that the named object exists in the source, so that nobody takes a replacement for what they lost. */
-export function notDeletedLines({ search: { notDeleted } }: Recovery): string[] {
-  if (notDeleted === undefined) return [];
-
-  const kind = builtInKindOf(notDeleted) ?? 'object';
-  const remedy = `${notDeleted.mayHaveEarlier ? 'an earlier revision or ' : ''}an older backup`;
-  const sentence = `The ${kind} is not deleted here: it was created at ${utcTime(notDeleted.createdAt)}, and an accident before that time needs ${remedy}.`;
-  return wrapText(sentence, '', '', COMMENT_WIDTH);
 }
 
 function consentLines(
@@ -73,19 +63,26 @@ function consentLines(
   return section(heading, [`For that, ${replayCostText(unsearched.revisions)}.`, ...allowSearch]);
 }
 
+/** What `verbose` adds to the summary, without the items that this has already. */
+export function detailLines(recovery: Recovery, options: AccountOptions): string[] {
+  const textOf = (item: Item): string => (typeof item === 'string' ? item : item.command);
+  const summary = new Set(findings(recovery, options).flatMap(([, items]) => items.map(textOf)));
+  const isNew = (item: Item): boolean => !summary.has(textOf(item));
+  return findings(recovery, { ...options, verbose: true }).flatMap(([heading, items]) =>
+    section(heading, items.filter(isNew)),
+  );
+}
+
 /** What the file has and lacks, and the warnings. Only this part grows with `verbose`. */
-export function findingLines(recovery: Recovery, options: AccountOptions): string[] {
+function findings(recovery: Recovery, options: AccountOptions): Section[] {
   const { entries } = recovery.plan;
   const all = [...entries, ...recovery.search.deletedEarlier];
   const namespaces = new Set(all.map(({ namespace }) => namespace).filter((name) => name !== ''));
   const list: ListObjects = (objects) => listObjects(objects, options.verbose, namespaces.size > 1);
   return [
     ...(options.verbose ? details(recovery, list) : []),
-    ...section('The file lacks:', lacks(recovery, options, list)),
-    ...section('About this recovery:', [
-      ...checks(recovery, options, list),
-      ...warnings(recovery, list),
-    ]),
+    ['The file lacks:', lacks(recovery, options, list)],
+    ['About this recovery:', [...checks(recovery, options, list), ...warnings(recovery, list)]],
   ];
 }
 
@@ -127,32 +124,21 @@ const VOLUME_ADVICE = [
   'To free a Failed volume, write Failed in place of Released. Never free a Bound one.',
 ];
 
-function details({ plan: { entries, volumes } }: Recovery, list: ListObjects): string[] {
+function details({ plan: { entries, volumes } }: Recovery, list: ListObjects): Section[] {
   const listFor = (reason?: Reason): string => list(entries.filter(({ why }) => why === reason));
   const changed = Object.entries(CHANGE_TEXTS).map(([change, text]) =>
     labelled(text, list(entries.filter(({ changes }) => changes.includes(change as Change)))),
   );
-  return [
-    ...section('Printed, without status, uid and finalizers:', [listFor(undefined)]),
-    ...section('In the file:', changed),
-    ...section('Not needed:', [
-      labelled('Finished', listFor('finished')),
-      labelled('Made again by Kubernetes, or no longer used', listFor('madeAgain')),
-    ]),
-    ...section('About volumes:', volumes.length > 0 ? VOLUME_ADVICE : []),
+  const unneeded = [
+    labelled('Finished', listFor('finished')),
+    labelled('Made again by Kubernetes, or no longer used', listFor('madeAgain')),
   ];
-}
-
-/** Says when the namespace was created: someone may have made it again after the accident. */
-function namespaceAge({ search }: Recovery): string {
-  const { ownNamespace, deletedNamespaces, deletedEarlier } = search;
-  const showsDeletion =
-    deletedNamespaces.length > 0 || deletedEarlier.some((it) => builtInKindOf(it) === 'Namespace');
-
-  // The summary then has the deleted namespace, or the revision that includes it.
-  if (ownNamespace === undefined || showsDeletion) return '';
-
-  return `The namespace was created at ${utcTime(ownNamespace.createdAt)}. An accident before that needs an older snapshot.`;
+  return [
+    ['Printed, without status, uid and finalizers:', [listFor(undefined)]],
+    ['In the file:', changed],
+    ['Not needed:', unneeded],
+    ['About volumes:', volumes.length > 0 ? VOLUME_ADVICE : []],
+  ];
 }
 
 /** Whether this is a Secret whose token does not come back. Only generated tokens count as made again. */
@@ -170,7 +156,6 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
   const suspended = entries.filter(({ changes }) => changes.includes('suspended'));
   const blindSpot = mayLoseDisks(recovery) ? ' We cannot see who uses the disks now.' : '';
   const lines = backupTime === undefined ? [] : [asSentence(backupTime) + blindSpot];
-  lines.push(namespaceAge(recovery));
   if (search.replacedAt !== undefined) {
     lines.push(
       `This is an earlier namespace: an empty one replaced it at revision ${search.replacedAt}.`,

@@ -15,6 +15,7 @@ import type { FoundObject, FoundObjects, OtherRoot, RecoveryQuery } from './foun
 import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, preloadVolumes, VOLUMES } from './states/claims';
 import { findEarlierDeletions } from './states/earlierDeletions';
+import { findDeletedDefinitions, findHeld, findLivingNamespace } from './states/latestStates';
 import {
   findDeletedNamespace,
   findNamespace,
@@ -48,6 +49,8 @@ interface Selection {
   readonly revision?: number;
   /** The Namespace of the states, unless one object was named. */
   readonly own?: State | undefined;
+  /** The key or prefix of the states. Missing for a whole namespace. */
+  readonly path?: RawKey;
   /** Where to look for objects that were deleted before these states. */
   readonly earlierPath?: RawKey | undefined;
   readonly otherRoots?: readonly OtherRoot[];
@@ -75,7 +78,7 @@ export async function findObjects(
   const latest = Number(query.revision ?? 0) || finder.window.latest;
   await timeline.checkRevision(latest);
   const selection = await select(finder, { ...scope, isChosen: !!query.revision }, latest);
-  const { states, reason, revision, own, earlierPath, otherRoots = [] } = selection;
+  const { states, reason, revision, own, path, earlierPath, otherRoots = [] } = selection;
   const upTo = revision ?? latest;
 
   const found = new Map<RawKey, FoundObject>();
@@ -158,7 +161,9 @@ export async function findObjects(
     mayHaveNamesake: single && !isChosen && (await mayHaveNamesake(finder, single)),
     revision,
     replacedAt: own?.replacedAt,
-    ownNamespace: own && { createdAt: finder.creationTime(own.kv) },
+    ownNamespace: own && (await findLivingNamespace(finder, own, found, states)),
+    held: path === undefined ? [] : await findHeld(finder, path, states),
+    deletedDefinitions: await findDeletedDefinitions(finder, states),
     ...earlier,
     lacksHistory: noHistory !== undefined,
     otherDeletions,
@@ -169,6 +174,7 @@ export async function findObjects(
     terminatingNamespaces: await findTerminatingNamespaces(finder),
     writtenAt: await findWriteTime(source, options.signal, query.revision || undefined),
     gaps,
+    root: finder.root,
     oldestRevision: window.oldest,
     latestRevision: window.latest,
     cost: timeline.cost,
@@ -227,7 +233,7 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
 
   const path = [target.path.slice(1), namespace].filter((part) => part !== '');
   const key = keyOf(finder, ...path, name ?? '');
-  if (!name) return selectResource(finder, key, scope, latest);
+  if (!name) return { ...(await selectResource(finder, key, scope, latest)), path: key };
 
   const state = await finder.find(key, latest);
   const namesakes = state && !scope.isChosen ? await findNamesakes(finder, state) : [];
@@ -237,7 +243,8 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
 
   // A StatefulSet replaces a deleted claim with an empty one.
   const earlierPath = target.name === CLAIMS ? key : undefined;
-  return { states: state && namesakes.length === 0 ? [state] : [], reason: 'object', earlierPath };
+  const states = state && namesakes.length === 0 ? [state] : [];
+  return { states, reason: 'object', path: key, earlierPath };
 }
 
 async function selectNamespace(

@@ -102,6 +102,27 @@ export interface NotDeleted extends ObjectName {
   readonly mayHaveEarlier: boolean;
 }
 
+/** A found object that is still being deleted at the source's latest revision. */
+export interface HeldObject extends ObjectName {
+  readonly uid: string;
+  readonly finalizers: readonly string[];
+}
+
+/** A found CRD that is deleted. */
+export interface DeletedDefinition {
+  /** `PLURAL.GROUP` */
+  readonly name: string;
+  /** The last revision before its deletion began. */
+  readonly revision: number;
+  /** The number of its objects at that revision. */
+  readonly objects: number;
+}
+
+export interface OwnNamespace {
+  /** A few of the found objects, newest first, and then the Namespace. Times are in ms since 1970. */
+  readonly newest: readonly (ObjectName & { readonly createdAt: number | undefined })[];
+}
+
 /** Why the objects may not be all that was asked for. */
 export type Gap =
   /** The state before the deletion began is compacted. The oldest state is used instead. */
@@ -129,8 +150,11 @@ export interface FoundObjects {
   readonly revision?: number | undefined;
   /** Set if the objects are those of an earlier namespace: when an empty one replaced it. */
   readonly replacedAt?: number | undefined;
-  /** The Namespace that was read, unless one object was named. `createdAt` is in ms since 1970. */
-  readonly ownNamespace?: { readonly createdAt: number | undefined } | undefined;
+  /** The Namespace that was read, unless it is deleted, or one object was named. */
+  readonly ownNamespace?: OwnNamespace | undefined;
+  /** Not looked for in a whole namespace, where all objects go together. */
+  readonly held?: readonly HeldObject[];
+  readonly deletedDefinitions?: readonly DeletedDefinition[];
   /** Not among the objects, newest first. Without what a recovery would leave out. */
   readonly deletedEarlier: readonly EarlierDeletion[];
   /** Set if `deletedEarlier` may lack some. That alone leaves the objects complete. */
@@ -156,6 +180,8 @@ export interface FoundObjects {
   /** What `findWriteTime` gives for a snapshot and the query's revision. */
   readonly writtenAt?: number | undefined;
   readonly gaps: readonly Gap[];
+  /** The storage root, with a slash at its end. */
+  readonly root: string;
   /** Where the history begins. */
   readonly oldestRevision: number;
   readonly latestRevision: number;

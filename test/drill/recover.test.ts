@@ -143,7 +143,7 @@ async function summarize(args: string, exitCode = 0): Promise<Summary> {
   expect(code, stderr).toBe(exitCode);
   const steps = printedCommands(stderr);
   // Step 1 follows the verdict, and ends at the next heading.
-  const keepDisks = printedCommands(/^(\S.*\n)+1\. .*(\n .*)*/.exec(stderr)?.[0] ?? '');
+  const keepDisks = printedCommands(/^.*printed .*\n1\. .*(\n .*)*/im.exec(stderr)?.[0] ?? '');
   expect(keepDisks[0], stderr).toContain('Retain');
   return { text: stderr, steps, keepDisks };
 }

@@ -91,7 +91,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
         .first()
         .click();
       await expand(code, /^staging/);
-      const deleted = treeRow(code, /^Revision 6 deleted .*shop\/cart/);
+      const deleted = treeRow(code, /^cart\b.*shop\/cart · deleted at revision 6/);
       await rowMenu(code, /^deployments/, 'Show deleted objects', deleted);
       const all = code.page.getByText('Deleted keys on staging.');
       await rowMenu(code, /^staging/, 'Show deleted objects', all);
@@ -141,7 +141,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await code.palette('View: Close All Editors');
       await etcd.writer.put(...deployment('search', 3, '3.1.0', 'helm', 20));
       await etcd.writer.delete('/registry/deployments/shop/search');
-      const deleted = /^Revision \d+ deleted .*shop\/search/;
+      const deleted = /^search\b.*shop\/search · deleted at/;
       await rowMenu(code, /^deployments/, 'Show deleted objects', treeRow(code, deleted));
       const unsaved = code.page.locator('.tab.dirty').first();
       await rowMenu(code, deleted, 'Show manifests for recovery', unsaved);
@@ -190,7 +190,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await rowMenu(code, /^staging/, 'Show deleted objects', search);
       await code.screenshot('question before a replay');
       await search.click();
-      const deleted = /^Revision \d+ deleted .*shop\/login/;
+      const deleted = /^login\b.*shop\/login · deleted at/;
       await rowMenu(code, deleted, 'Show manifests for recovery', search);
       await search.click();
       await code.choose(/Include Secrets/);

@@ -1,6 +1,6 @@
 /** Flags and variables that connect etcdctl and etcd-list to the same etcd. */
 import type { NoneLeft } from '#common/collections/noneLeft';
-import { programWord } from '#common/shell/shellWord';
+import { programWord, untrustedShellWord } from '#common/shell/shellWord';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { AccessVariables } from '#protocol/model';
 import type { ConnectionSetting } from '#protocol/settings';
@@ -52,6 +52,20 @@ export function accessFlags(
     ...files.flatMap(([flag, text = '']) => (text === '' ? [] : [`${flag}=${word(text)}`])),
     ...(skipVerify === true ? ['--insecure-skip-tls-verify'] : []),
   ];
+}
+
+/** The flags with which etcd-list reads this etcd or snapshot, other than `--root`. */
+export function sourceFlags(source: NamedConnection | SnapshotAccess): string[] {
+  const word = untrustedShellWord;
+  const { encryptionConfig } = 'snapshot' in source ? source : source.access;
+  const encryption = encryptionConfig ? [`--encryption-config=${word(encryptionConfig)}`] : [];
+  if ('snapshot' in source) {
+    const damage = source.skipsDamage ? ['--skip-unreadable'] : [];
+    return [...damage, ...encryption, `--snapshot=${word(source.snapshot)}`];
+  }
+
+  const serializable = source.reader.serializable ? ['--serializable'] : [];
+  return [...encryption, ...serializable, ...accessFlags(source, word)];
 }
 
 function endpointUrls({ reader, access }: NamedConnection): string {

@@ -16,8 +16,8 @@ import type { ListTarget } from '#engine/lists/targets/target';
 import {
   accessFlags,
   accessNote,
+  sourceFlags,
   type NamedConnection,
-  type SnapshotAccess,
   type SourceAccess,
 } from '../connections/accessFlags';
 import { queriedObjectName, parseLimit, toListRequest } from './query';
@@ -207,36 +207,17 @@ function etcdListCommand(parts: CommandParts): string {
 
 /** Writes a command of etcd-list, with the flags of its source between `start` and `end`. */
 function withSource(start: string[], parts: CommandParts, end: string[] = []): string {
-  const { query, target, connection } = parts;
+  const { target, connection } = parts;
   const word = untrustedShellWord;
   const hasOwnRoot = target.kind === 'objects' && target.root !== DEFAULT_ROOT;
   const words = hasOwnRoot ? [...start, `--root=${word(target.root)}`] : [...start];
   if (connection === undefined) return words.join(' ');
   if ('context' in connection) return [...words, ...contextFlags(connection, word)].join(' ');
 
-  if ('snapshot' in connection) {
-    const snapshot = `--snapshot=${word(connection.snapshot)}`;
-
-    // A damaged snapshot opens only with this flag. A query that skips objects has added it.
-    if (connection.skipsDamage && !query.skipUnreadable) words.push('--skip-unreadable');
-    return [...words, ...encryptionFlag(connection), snapshot, ...end].join(' ');
-  }
-
-  const serializable = connection.reader.serializable ? ['--serializable'] : [];
-  const access = [
-    ...encryptionFlag(connection.access),
-    ...serializable,
-    ...accessFlags(connection, word),
-  ];
-  return [...words, ...access, ...end].join(' ') + accessNote(connection);
-}
-
-function encryptionFlag({
-  encryptionConfig = '',
-}: Pick<SnapshotAccess, 'encryptionConfig'>): string[] {
-  return encryptionConfig === ''
-    ? []
-    : [`--encryption-config=${untrustedShellWord(encryptionConfig)}`];
+  // A query that skips objects has added the flag for a damaged snapshot already.
+  const flags = sourceFlags(connection).filter((flag) => !words.includes(flag));
+  const note = 'snapshot' in connection ? '' : accessNote(connection);
+  return [...words, ...flags, ...end].join(' ') + note;
 }
 
 function positionFlags(query: ListQuery, word: Quote): string[] {

@@ -3,13 +3,16 @@ import { latin1 } from '#common/cluster/bytes';
 import { untrustedShellWord } from '#common/shell/shellWord';
 import { cellText } from '#common/text/escape';
 import { EtcdError } from '#engine/etcd/errors';
+import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import { mayReplay } from '#protocol/reports/history';
 import type { RecoveryDocument, RecoverySubject } from '#protocol/messages/historyParams';
-import { accountLines, findingLines } from '#recover/account';
+import { accountLines, detailLines } from '#recover/account';
+import { earlierNamespaceRevision } from '#recover/account/opening';
 import type { RecoveryQuery } from '#recover/found';
 import { recover } from '#recover/recover';
 import { NoHistoryError } from '#engine/sources/history/errors';
 import { KeyPlaces } from '#engine/sources/history/keyPlaces';
+import { sourceFlags } from '../connections/accessFlags';
 import type { OpenConnection } from '../connections/openConnection';
 import { badRequest } from '../failures';
 import { parseKey } from './openObject';
@@ -19,17 +22,23 @@ const COMPACTED =
 const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
 
 export async function recoveryDocument(
-  { source, remedies }: OpenConnection,
+  { source, remedies, access, root }: OpenConnection,
   subject: RecoverySubject,
   options: Parameters<typeof recover>[2],
 ): Promise<RecoveryDocument> {
-  if (!source.etcd || source.cannot.history) throw new NoHistoryError(source.cannot.history);
+  if (!source.etcd || source.cannot.history || 'context' in access) {
+    throw new NoHistoryError(source.cannot.history);
+  }
 
   const query = toQuery(subject, source.etcd.root);
   const recovery = await recover(source, query, options).catch((error: unknown) => {
     throw error instanceof EtcdError && error.code === 'compacted' ? badRequest(COMPACTED) : error;
   });
   const { search, plan, yaml } = recovery;
+  const flags = [
+    ...(root === DEFAULT_ROOT ? [] : [`--root=${untrustedShellWord(root)}`]),
+    ...sourceFlags(access),
+  ];
   const advice = {
     query,
     verbose: false,
@@ -38,11 +47,10 @@ export async function recoveryDocument(
     searchFurther: `${RUN_AGAIN} "Search".`,
     addKey: `${remedies.addEncryptionConfig}.`,
     command: (words: readonly string[]): string =>
-      `etcd-list ${words.map(untrustedShellWord).join(' ')} --snapshot SNAPSHOT`,
+      ['etcd-list', ...words.map(untrustedShellWord), ...flags].join(' '),
   };
   const summary = comments(accountLines(recovery, advice));
-  const full = comments(findingLines(recovery, { ...advice, verbose: true }));
-  const details = full === comments(findingLines(recovery, advice)) ? '' : full;
+  const details = comments(detailLines(recovery, advice));
   const notes: string[] = [];
   if (search.deletedEarlier.length > 0 || search.gaps.some(({ kind }) => kind === 'namesakes')) {
     notes.push(
@@ -58,11 +66,15 @@ export async function recoveryDocument(
     text: `${summary}${comments(notes)}${yaml}${details}`,
     lacksSecrets: plan.missing.some(({ why }) => why === 'secret'),
     toReplay: unsearched && mayReplay(unsearched) ? unsearched.revisions : 0,
+    earlierRevision: earlierNamespaceRevision(recovery),
   };
 }
 
 function toQuery(subject: RecoverySubject, root: string): RecoveryQuery {
-  if ('namespace' in subject) return { namespace: subject.namespace };
+  if ('namespace' in subject) {
+    const { namespace, revision } = subject;
+    return { namespace, revision: revision === undefined ? undefined : BigInt(revision) };
+  }
 
   const place = new KeyPlaces(root).find(latin1(parseKey(subject.key)));
   if (place.isOutside) throw badRequest('This key is not a Kubernetes object.');

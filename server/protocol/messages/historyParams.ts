@@ -24,7 +24,10 @@ export type HistoryParams = TypeOf<typeof HistoryParams>;
 
 /** A whole namespace, or a key in hex with a revision at which it existed; 0 is the latest. */
 export const RecoverySubject = v.union([
-  record({ namespace: text(MAX_NAME_LENGTH) }),
+  record({
+    namespace: text(MAX_NAME_LENGTH),
+    revision: v.exactOptional(whole(1, Number.MAX_SAFE_INTEGER)),
+  }),
   record({ key: text(8192), revision: whole(0, Number.MAX_SAFE_INTEGER) }),
 ]);
 export type RecoverySubject = TypeOf<typeof RecoverySubject>;
@@ -40,4 +43,6 @@ export interface RecoveryDocument {
   readonly lacksSecrets: boolean;
   /** The revisions that etcd would replay if the user agreed. 0 if there is nothing to ask. */
   readonly toReplay: number;
+  /** For a namespace that was made again: the revision that the text suggests. */
+  readonly earlierRevision?: number | undefined;
 }

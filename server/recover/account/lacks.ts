@@ -37,6 +37,7 @@ export function lacks(recovery: Recovery, options: AccountOptions, list: ListObj
       labelled(text, list(plan.entries.filter(({ why }) => why === reason))),
     ),
     ...extraFiles(recovery, options),
+    ...objectsOfDefinitions(recovery, options),
     labelled('The state before the deletion, which is compacted', objectsOf('compacted')),
     labelled(`Not found, now or in ${searched}`, objectsOf('notFound')),
     ...outsideScope(recovery),
@@ -76,6 +77,14 @@ function extraFiles({ plan, search }: Recovery, options: AccountOptions): Item[]
     'Pods start without these policies or settings until you create them too. Print them into their own files, and follow each summary:',
     ...commands.values(),
   ];
+}
+
+/** Commands that recover the objects that were deleted with their CRD. */
+function objectsOfDefinitions({ search }: Recovery, options: AccountOptions): Item[] {
+  return (search.deletedDefinitions ?? []).flatMap(({ name, revision, objects }) => [
+    `The ${counted(objects, 'object')} of the CRD ${name}, whose deletion also deletes its objects. Create the CRD first, and follow the summary of:`,
+    recoverIntoNewFile({ resource: name, namespace: '' }, revision, options),
+  ]);
 }
 
 function outsideScope(recovery: Recovery): string[] {

@@ -53,9 +53,6 @@ export function section(heading: string, items: readonly Item[]): string[] {
 export const numbered = (steps: readonly Step[]): string[] =>
   steps.flatMap(({ number, heading, items }) => section(`${number}. ${heading}:`, items));
 
-export const unnumbered = (steps: readonly Step[]): string[] =>
-  steps.flatMap(({ heading, items }) => section(`${heading}:`, items));
-
 export const utcTime = (at: number | undefined): string =>
   at === undefined ? 'an unknown time' : `${utcDay(at)} ${utcClock(at)} UTC`;
 

@@ -219,13 +219,17 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     await c.put(NAMESPACE, 'good', { creationTimestamp });
     await c.put('configmaps/shop/a');
     for (const query of [{}, { resource: 'cm' }]) {
-      expect((await c.find(query)).ownNamespace).toEqual({
-        createdAt: Date.parse(creationTimestamp),
-      });
+      expect((await c.find(query)).ownNamespace?.newest).toMatchObject([
+        { name: 'a', createdAt: undefined },
+        { name: 'shop', createdAt: Date.parse(creationTimestamp) },
+      ]);
     }
     expect((await c.find({ resource: 'cm', name: 'a' })).ownNamespace).toBeUndefined();
     await c.put(NAMESPACE);
-    expect((await c.find()).ownNamespace).toEqual({ createdAt: undefined });
+    expect((await c.find()).ownNamespace?.newest[1]).toMatchObject({
+      name: 'shop',
+      createdAt: undefined,
+    });
   });
 
   test('goes back to an earlier namespace only if the new one has never held anything', async (c) => {

@@ -32,6 +32,7 @@ function recoveryOf(objects: FoundObject[], more: Search = {}): Recovery {
     otherRoots: [],
     deletedNamespaces: [],
     gaps: [],
+    root: '/registry/',
     oldestRevision: 5,
     latestRevision: 6005,
     cost,
@@ -115,6 +116,7 @@ describe('the summary', () => {
       '  Had no Retain, so the data may be gone: persistentvolume/a',
       '  Suspended until you set spec.suspend to false: job/migrate',
       '  Workloads start at once: deployment/web',
+      expect.stringContaining('Skipped ones do not apply'),
       expect.stringMatching(/^3\. Wait/),
       expect.stringMatching(/get -f FILE --ignore-not-found .*DELETED:.metadata.deletionTimestamp/),
       `${KUBECTL} get namespace/shop`,
@@ -164,11 +166,11 @@ describe('the summary', () => {
     expect(ofBackup(maps(1))).toContain('  It is from noon.');
   });
 
-  it('has three steps without numbers for an object without disks', () => {
+  it("has three steps with the manual's numbers for an object without disks", () => {
     expect(lines(maps(1)).filter((line) => /^\S.*:$/.test(line))).toEqual([
-      'Wait until nothing has a DELETED time:',
-      'Create the objects:',
-      'Check that every object exists:',
+      '3. Wait until nothing has a DELETED time:',
+      '5. Create the objects:',
+      '6. Check that every object exists:',
     ]);
   });
 
@@ -183,7 +185,7 @@ describe('the summary', () => {
 it('fits a screen, and names every object and deletion only if verbose', () => {
   const deletedEarlier = maps(50).map((_, i) => deleted('ConfigMap', `old-${i}`, 90 - i));
   const short = lines(maps(2000), { deletedEarlier });
-  expect(short).toHaveLength(14);
+  expect(short).toHaveLength(15);
   expect(short).toContain('  Deleted earlier: --revision=90 includes configmap/old-0');
   expect(short).toContain('  Also deleted earlier: 47 configmaps');
   const long = text(maps(2000), { deletedEarlier }, true);
@@ -260,29 +262,33 @@ it('says that it went back to an earlier namespace', () => {
   );
 });
 
-describe('the age of the namespace', () => {
-  const ownNamespace = { createdAt: Date.UTC(2026, 2, 4, 5, 6, 7) };
+describe('a namespace that is not deleted', () => {
+  const newest = [
+    { ...found('Secret', 'db'), createdAt: Date.UTC(2026, 2, 4, 5, 6, 7) },
+    { ...found('Namespace', 'shop'), createdAt: undefined },
+  ];
+  const ownNamespace = { newest };
 
-  it.each([
-    [ownNamespace, '2026-03-04 05:06:07 UTC'],
-    [{ createdAt: undefined }, 'an unknown time'],
-  ])('is shown with the advice of an older snapshot: %j', (own, time) => {
+  it('comes first, with the compaction and its newest objects', () => {
     const deletedEarlier = [deleted('Secret', 'a', 30)];
-    expect(text([web], { ownNamespace: own, deletedEarlier })).toContain(
-      `The namespace was created at ${time}. An accident before that needs an older snapshot.`,
+    expect(lines([web], { ownNamespace, deletedEarlier }).join(' ')).toMatch(
+      /^The namespace is not deleted here, and deletions before the compaction at revision 5 cannot be seen\..* 2026-03-04 05:06:07 UTC: secret\/db +an unknown time: namespace\/shop Printed/,
     );
-    expect(recoveryOf([web], { ownNamespace: own }).verdict).toBe('complete');
+    expect(recoveryOf([web], { ownNamespace }).verdict).toBe('complete');
+  });
+
+  it('names no compaction if the history is whole', () => {
+    expect(text([web], { ownNamespace, oldestRevision: 1 })).toMatch(/^[^.]* not deleted here\./);
   });
 
   it.each<[string, Search]>([
     ['one object was named', {}],
-    ['it was deleted', { ownNamespace, deletedNamespaces: ['shop'] }],
     [
       'the history has an earlier one',
       { ownNamespace, deletedEarlier: [deleted('Namespace', 'shop', 20)] },
     ],
-  ])('is not shown if %s', (_, search) => {
-    expect(text([web], search)).not.toContain('was created at');
+  ])('is not mentioned if %s', (_, search) => {
+    expect(text([web], search)).not.toContain('not deleted here');
   });
 });
 

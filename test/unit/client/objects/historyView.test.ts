@@ -111,8 +111,8 @@ it('marks a deleted object that exists again', async () => {
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   await view.show({ handle, resource: 'pods' });
   expect(view.getChildren().slice(0, 2)).toMatchObject([
-    { description: '', iconPath: { id: 'diff-removed' } },
-    { description: 'exists again', iconPath: { id: 'check' } },
+    { label: 'a', description: '/a · deleted at revision 8', iconPath: { id: 'diff-removed' } },
+    { description: 'exists again · /a · deleted at revision 8', iconPath: { id: 'check' } },
   ]);
 });
 

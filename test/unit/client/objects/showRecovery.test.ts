@@ -44,6 +44,16 @@ it('replays and includes Secrets once the user agrees, on the same connection', 
   expect(window.showTextDocument.mock.calls).toMatchObject([[{ content: '3' }]]);
 });
 
+it.each([
+  ['Show revision 7', [{ namespace: 'shop' }, { namespace: 'shop', revision: 7 }]],
+  [undefined, [{ namespace: 'shop' }]],
+])('offers the revision of a namespace that was made again: %s', async (answer, subjects) => {
+  window.showWarningMessage.mockResolvedValue(answer);
+  const requests = await run(shop, { earlierRevision: 7 }, {});
+  expect(requests).toMatchObject(subjects.map((subject) => ({ subject })));
+  expect(window.showTextDocument.mock.calls).toHaveLength(subjects.length);
+});
+
 it('opens the incomplete recovery if the user declines both', async () => {
   pick('Leave Secrets out');
   expect(await run(shop, { toReplay: 9000, lacksSecrets: true })).toHaveLength(1);

@@ -57,6 +57,30 @@ it('returns the object of a deletion, even if another one has its name by now', 
   expect(text).not.toContain('earlier deletions');
 });
 
+it('suggests the revision of a namespace that was made again, and returns its objects', async () => {
+  const { put, remove, recover } = await start();
+  put('ConfigMap', 'old');
+  await remove(keyOf('ConfigMap', 'old'));
+  expect((await recover({ namespace: 'shop' })).earlierRevision).toBeUndefined();
+  await remove(NAMESPACE);
+  put('Namespace', 'shop');
+  put('ConfigMap', 'new');
+  const { earlierRevision: revision = 0, text } = await recover({ namespace: 'shop' });
+  expect(text).toContain(`--revision=${revision} includes configmap/old`);
+  const earlier = await recover({ namespace: 'shop', revision });
+  expect(manifestsIn(earlier.text)).toMatchObject([{}, { metadata: { name: 'old' } }]);
+  expect(earlier.earlierRevision).toBeUndefined();
+});
+
+it('says once what else was deleted', async () => {
+  const { put, remove, recover } = await start();
+  put('ConfigMap', 'a');
+  put('ConfigMap', 'b');
+  await remove(keyOf('ConfigMap', 'b'));
+  const { text } = await recover(await remove(keyOf('ConfigMap', 'a')));
+  expect(text.match(/Also deleted|etcd-list recover/g)).toHaveLength(2);
+});
+
 it('lists a missing object before one that was deleted later and exists again', async () => {
   const { client, put, remove } = await start();
   for (const name of ['lost', 'back']) {
@@ -125,8 +149,10 @@ it('names every object in comments that change no manifest', async () => {
     ...names.map((name) => ({ kind: 'ConfigMap', metadata: { name }, data })),
   ]);
   const [top, end] = [text.slice(0, text.indexOf('apiVersion')), text.split('# Printed, ')[1]];
-  expect(top).toMatch(/^# Printed 5 of 5 .*\n# 1\. Keep the disks/);
-  expect(top).not.toContain('configmap/b');
+  expect(top).toMatch(
+    /^# The namespace is not deleted[^]*^# Printed 5 of 5 .*\n# 1\. Keep the disks/m,
+  );
+  expect(top).not.toContain('configmap/a');
   expect(top).toContain('# For earlier deletions, use "Show deleted objects"');
   expect(top).toContain('# The comments at the end name every object and edit.');
   expect(end).toContain('configmap/b\\r---');
@@ -137,7 +163,7 @@ it('gives the command that prints the settings of the default account', async ()
   const { put, recover } = await start();
   put('ServiceAccount', 'default', { automountServiceAccountToken: false });
   expect((await recover({ namespace: 'shop' })).text).toMatch(
-    /^# {3}etcd-list recover serviceaccount default -n shop --revision=\d+ --snapshot SNAPSHOT > /m,
+    /^# {3}etcd-list recover serviceaccount default -n shop --revision=\d+ --endpoints=\S+ > /m,
   );
 });
 

@@ -1,0 +1,77 @@
+/** What a reader must know first: that what they named is not deleted, or not yet. */
+import { cellText } from '#common/text/escape';
+import { wrapText } from '#common/text/wrapText';
+import { finalizersText } from '#protocol/wording/deletionText';
+import type { Recovery } from '../recover';
+import { builtInKindOf } from '../verdict';
+import { adviseRevision } from './lacks';
+import { listObjects, utcTime, type AccountOptions } from './wording';
+
+/** A longer line is cut off in an editor beside the side bar. */
+const COMMENT_WIDTH = 80;
+
+const wrapped = (text: string): string[] => wrapText(cellText(text), '', '', COMMENT_WIDTH);
+
+/** Says that the named object or namespace exists in the source, so that nobody takes a replacement for what they lost. */
+export function notDeletedLines(recovery: Recovery): string[] {
+  const { notDeleted } = recovery.search;
+  if (notDeleted === undefined) return namespaceLines(recovery);
+
+  const kind = builtInKindOf(notDeleted) ?? 'object';
+  const remedy = `${notDeleted.mayHaveEarlier ? 'an earlier revision or ' : ''}an older backup`;
+  return wrapped(
+    `The ${kind} is not deleted here: it was created at ${utcTime(notDeleted.createdAt)}, and an accident before that time needs ${remedy}.`,
+  );
+}
+
+/** Whether the history has an earlier namespace of this name. The summary then has the revision that includes it. */
+const isNamespaceMadeAgain = ({ search }: Recovery): boolean =>
+  search.deletedEarlier.some((each) => builtInKindOf(each) === 'Namespace');
+
+/** For a namespace that was made again: the revision that has most of the earlier one. */
+export function earlierNamespaceRevision(recovery: Recovery): number | undefined {
+  if (!isNamespaceMadeAgain(recovery)) return undefined;
+
+  const earlier = recovery.search.deletedEarlier.filter((each) => each.isOfEarlierNamespace);
+  return adviseRevision(earlier.map((each) => ({ ...each, isOfEarlierNamespace: false })));
+}
+
+function namespaceLines(recovery: Recovery): string[] {
+  const { ownNamespace, oldestRevision } = recovery.search;
+  if (ownNamespace === undefined || isNamespaceMadeAgain(recovery)) return [];
+
+  const unseen =
+    oldestRevision > 1
+      ? `, and deletions before the compaction at revision ${oldestRevision} cannot be seen`
+      : '';
+  return [
+    ...wrapped(
+      `The namespace is not deleted here${unseen}. An object that was made again after the accident has new content, and the old one may need an older backup. The newest objects were created at:`,
+    ),
+    ...ownNamespace.newest.map(
+      (each) => `  ${utcTime(each.createdAt)}: ${cellText(listObjects([each], true, false))}`,
+    ),
+  ];
+}
+
+/** Says which objects still existed, what held them, and what the end of their deletion takes along. */
+export function heldLines({ search }: Recovery, options: AccountOptions): string[] {
+  const { held = [], latestRevision, root } = search;
+  const [first] = held;
+  if (first === undefined) return [];
+
+  const names = listObjects(held, options.verbose, options.query.namespace === '');
+  const finalizers = [...new Set(held.flatMap((each) => each.finalizers))];
+  const state = finalizers.length > 0 ? `held by ${finalizersText(finalizers)}` : 'being deleted';
+  const fact = `At revision ${latestRevision}, ${names} still existed, ${state}.`;
+  if (held.every((each) => each.finalizers.includes('orphan'))) return wrapped(fact);
+
+  const warning =
+    'When a deletion ends, Kubernetes also deletes what the object owns, unless those ownerReferences are removed first.';
+  const place = first.namespace === '' ? [] : ['-n', first.namespace];
+  const uid = held.length === 1 ? first.uid : 'UID';
+  return [
+    ...wrapped(`${fact} ${warning} This lists what mentions it:`),
+    `  ${cellText(options.command(['get', root, ...place, `--contains=${uid}`]))}`,
+  ];
+}

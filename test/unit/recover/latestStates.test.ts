@@ -1,0 +1,148 @@
+/** `recover` says first what is not deleted yet, and what went with a CRD. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { utf8 } from '#common/cluster/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { runCommand } from '#test/processes/inProcess';
+
+const marked = (...finalizers: string[]) => ({
+  deletionTimestamp: '2026-01-02T03:04:05Z',
+  finalizers,
+});
+
+async function start() {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const write = (path: string, object: object): bigint =>
+    etcd.store.put(utf8(`/registry/${path}`), utf8(JSON.stringify(object)));
+  const put = (kind: string, name: string, more: object = {}): bigint => {
+    const namespace = kind === 'Namespace' ? undefined : 'shop';
+    const metadata = { name, namespace, uid: `uid-${name}`, ...more };
+    const path = [`${kind.toLowerCase()}s`, namespace, name].filter(Boolean).join('/');
+    return write(path, { apiVersion: 'v1', kind, metadata });
+  };
+  const remove = (path: string) => etcd.store.delete(utf8(`/registry/${path}`));
+  const run = async (line: string) => {
+    const result = await runCommand([...line.split(' '), `--endpoints=${etcd.endpoint}`]);
+    return { ...result, summary: result.stderr.replace(/\s+/g, ' ') };
+  };
+  put('Namespace', 'shop', { creationTimestamp: '2025-01-01T00:00:00Z' });
+  return { etcd, write, put, remove, run };
+}
+
+describe('an object that is still being deleted', () => {
+  it.each(['cm main', 'cm main --revision=3', 'cm'])('opens recover %s', async (words) => {
+    const { put, run } = await start();
+    put('ConfigMap', 'main');
+    put('Secret', 'keys', { ownerReferences: [{ kind: 'ConfigMap', uid: 'uid-main' }] });
+    put('ConfigMap', 'main', marked('a.example/guard'));
+    const { code, summary } = await run(`recover ${words} -n shop`);
+    expect(code).toBe(0);
+    expect(summary).toMatch(
+      /^At revision 5, configmap\/main still existed, held by the finalizer a.example\/guard\. .* unless those ownerReferences are removed first\..* 3\. Wait until/,
+    );
+    const [, search = ''] = /etcd-list (get .*?) --endpoints/.exec(summary) ?? [];
+    expect((await run(search)).stdout).toMatch(/keys.*ownerReferences/);
+  });
+
+  it.each([
+    [['orphan', 'a.example/guard'], /held by the finalizers orphan, a.example\/guard\. Printed/],
+    [[], /still existed, being deleted\. When a deletion ends/],
+  ])('with the finalizers %j', async (finalizers, text) => {
+    const { put, run } = await start();
+    put('ConfigMap', 'main');
+    put('ConfigMap', 'main', marked(...finalizers));
+    expect((await run('recover cm main -n shop')).summary).toMatch(text);
+  });
+
+  it('is not confused with a deleted one, an idle finalizer, or a later object of its name', async () => {
+    const { put, remove, run } = await start();
+    const revision = put('ConfigMap', 'main');
+    put('ConfigMap', 'main', marked('a.example/guard'));
+    remove('configmaps/shop/main');
+    put('ConfigMap', 'idle', { finalizers: ['a.example/guard'] });
+    expect((await run('recover cm -n shop')).summary).not.toContain('still existed');
+    put('ConfigMap', 'main', marked('a.example/guard'));
+    const { summary } = await run(`recover cm main -n shop --revision=${revision}`);
+    expect(summary).toMatch(/^Printed 1 of 1/);
+  });
+});
+
+describe('a CRD', () => {
+  const NAME = 'tariffs.a.example';
+  const PATH = `apiextensions.k8s.io/customresourcedefinitions/${NAME}`;
+  const definition = (metadata: object = {}) => ({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: NAME, ...metadata },
+    spec: {
+      group: 'a.example',
+      scope: 'Namespaced',
+      names: { plural: 'tariffs', kind: 'Tariff' },
+      versions: [{ name: 'v1', served: true, storage: true }],
+    },
+  });
+
+  async function recoverCrd(names: readonly string[], isDeleted: boolean) {
+    const { write, remove, run } = await start();
+    write(PATH, definition());
+    for (const name of names) {
+      const metadata = { name, namespace: name };
+      write(`a.example/tariffs/${name}/${name}`, {
+        apiVersion: 'a.example/v1',
+        kind: 'Tariff',
+        metadata,
+      });
+    }
+
+    if (isDeleted) {
+      write(PATH, definition(marked('customresourcecleanup.apiextensions.k8s.io')));
+      for (const name of names) remove(`a.example/tariffs/${name}/${name}`);
+      remove(PATH);
+    }
+
+    return { run, ...(await run(`recover crd/${NAME}`)) };
+  }
+
+  it('that is deleted has a command that recovers its objects in all namespaces', async () => {
+    const { summary, run } = await recoverCrd(['shop', 'bank'], true);
+    expect(summary).toContain(`The 2 objects of the CRD ${NAME}`);
+    const [, command = ''] = /etcd-list (recover .*?) --endpoints/.exec(summary) ?? [];
+    expect((await run(command)).stdout.match(/^kind: Tariff/gm)).toHaveLength(2);
+  });
+
+  it.each([
+    ['still exists', ['shop'], false],
+    ['had no objects', [], true],
+  ])('that %s has no such command', async (_, names, isDeleted) => {
+    const { summary, stdout } = await recoverCrd(names, isDeleted);
+    expect(stdout).toContain(`name: ${NAME}`);
+    expect(summary).not.toContain('of the CRD');
+  });
+});
+
+describe('a namespace', () => {
+  it.each(['-n shop', 'secrets -n shop'])(
+    'dates a Secret that was made again: %s',
+    async (words) => {
+      const { etcd, put, remove, run } = await start();
+      for (const name of ['db', 'a', 'b', 'c']) put('Secret', name);
+      remove('secrets/shop/db');
+      put('Secret', 'db', { creationTimestamp: '2026-05-06T07:08:09Z' });
+      etcd.store.compact(put('ConfigMap', 'kube-root-ca.crt'));
+      const { summary, stdout } = await run(`recover ${words} --show-secrets`);
+      expect(summary).toMatch(
+        /^The namespace is not deleted here, and deletions before the compaction/,
+      );
+      expect(summary).toContain(
+        'at: 2026-05-06 07:08:09 UTC: secret/db an unknown time: secret/c an unknown time: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
+      );
+      expect(stdout).toMatch(/^# The namespace is not deleted here/);
+    },
+  );
+
+  it('that is deleted is not said to exist, even if it was empty', async () => {
+    const { remove, run } = await start();
+    remove('namespaces/shop');
+    expect((await run('recover -n shop')).summary).toMatch(/^Printed 1 of 1/);
+  });
+});
