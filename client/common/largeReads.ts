@@ -1,5 +1,8 @@
 import type { ConnectionHandle } from '#protocol/messages/handle';
+import type { PanelRequests } from '#protocol/messages/panel';
 import { confirmed } from './notices';
+
+export type LargeRead = PanelRequests['confirmUnlimited']['params'];
 
 const keyOf = (resource: string, { number }: ConnectionHandle): string =>
   `${number} ${resource.trim()}`;
@@ -8,20 +11,15 @@ const keyOf = (resource: string, { number }: ConnectionHandle): string =>
 export class LargeReads {
   private readonly agreed = new Set<string>();
 
-  hasAgreed(resource: string, handle: ConnectionHandle): boolean {
-    return this.agreed.has(keyOf(resource, handle));
-  }
-
   async confirm(
-    text: string,
-    resource: string,
-    handle: ConnectionHandle,
+    { text, resource, handle, isRest }: LargeRead,
     afterDialog?: () => void,
   ): Promise<boolean> {
-    if (this.hasAgreed(resource, handle)) return true;
+    if (this.agreed.has(keyOf(resource, handle))) return true;
 
+    const button = isRest ? 'Read the rest' : 'Read everything';
     const question = `${text} If you agree, you will not be asked again for ${resource.trim()} on this connection.`;
-    const isAgreed = await confirmed(question, 'Read everything').finally(afterDialog);
+    const isAgreed = await confirmed(question, button).finally(afterDialog);
     if (isAgreed) this.agreed.add(keyOf(resource, handle));
     return isAgreed;
   }

@@ -2,7 +2,7 @@
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
 import type { HistoryEntry } from '#protocol/model';
-import { listEnding } from '#protocol/queries/panelList';
+import { listEnding } from '#protocol/messages/failure';
 import { commands } from '#protocol/names';
 import type { Memory } from '../common/memory';
 import type { Connections } from '../connections/connections';

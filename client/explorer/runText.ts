@@ -4,9 +4,11 @@ import { timeOfDay } from '#common/text/time';
 import { rowsCostText } from '#protocol/wording/costText';
 import { notCountedText } from '#protocol/costs/listCost';
 import type { HistoryEntry } from '#protocol/model';
-import { listEnding, listOfEntry } from '#protocol/queries/panelList';
+import { listEnding } from '#protocol/messages/failure';
+import { listOfEntry } from '#protocol/queries/panelList';
 import { extentText, filterText, revisionText, selectionText } from '#protocol/wording/queryText';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
+import { toRunRecord } from '#protocol/costs/storedRun';
 import { isServed } from '#protocol/costs/served';
 import { yourServerText } from '#protocol/wording/planLines';
 
@@ -101,7 +103,7 @@ export function runTooltip(entry: HistoryEntry): string {
     `${plainText(connection)} · ${timeOfDay(at)}`,
     entry.sentBy === undefined ? '' : `Sent by ${entry.sentBy}`,
     result[listEnding(failure)],
-    serverCostText(entry),
+    serverCostText(toRunRecord(entry)),
     isServed(total) ? '' : notCountedText(total),
   ]
     .filter((line) => line !== '')

@@ -5,7 +5,8 @@ import type { ConnectionHandle } from '#protocol/messages/handle';
 import { ADVICE_PAGES } from '#protocol/wording/errorAdvice';
 import type { Failure } from '#protocol/messages/errors';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import type { HistoryEntry, ListDone, ListQuery, StoredView } from '#protocol/model';
+import { toHistoryEntry } from '#protocol/costs/storedRun';
+import type { HistoryEntry, ListDone, ListQuery } from '#protocol/model';
 import type { LspRequest, SentParams } from '#protocol/messages/lsp';
 import { commands, type Command } from '#protocol/names';
 import type { PanelNotifications, PanelRequests } from '#protocol/messages/panel';
@@ -29,14 +30,13 @@ import type { Connections } from '../connections/connections';
 import type { Memory } from '../common/memory';
 import { disposeAll, type Subscription } from '../common/emitter';
 import { tokenIn } from '../hover/candidate';
-import { failureOfRequest } from '../lsp/failure';
+import { failureOfRequest, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { LastRun } from '../queries/lastRuns';
 import type { StatusStore } from '../status/statusStore';
 import { ColumnChoices } from './columnChoices';
 import { History } from './history';
 import { keepLastQuery, keptView, readLastQuery } from './lastQuery';
-import { Runs } from './runs';
 
 type Params<M extends keyof PanelRequests> = PanelRequests[M]['params'];
 
@@ -52,7 +52,6 @@ export interface Workbench {
   openSetting(id: string): Promise<void>;
   readonly openSection: (page: string, anchor: string) => Promise<void>;
   runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
-  hasAgreed(params: Params<'hasAgreed'>): boolean;
   /** Calls `afterDialog` unless it knew the answer without asking. */
   confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
   showHistory(subject: Params<'showHistory'>): Promise<void>;
@@ -99,7 +98,8 @@ export interface BridgeSetup {
 export class Bridge {
   /** Replaced each time the page loads. */
   private page: PanelServer | undefined;
-  private readonly runs: Runs;
+  /** The ids of the page's lists that have not ended. */
+  private readonly running = new Set<string>();
   private readonly history: History;
   private readonly columnChoices: ColumnChoices;
   private readonly subscriptions: readonly Subscription[];
@@ -119,14 +119,13 @@ export class Bridge {
     const { lsp, status, connections, memory } = setup;
     this.history = new History(memory, connections);
     this.columnChoices = new ColumnChoices(setup.everywhere);
-    this.runs = new Runs(lsp, (entry) => void this.record(entry), Date.now);
     this.subscriptions = [
       status.changed.on((facts) => {
         this.page?.notify('status', facts.status);
         this.page?.notify('trusted', facts.trusted);
       }),
       lsp.listEvents.on((events) => {
-        const own = events.filter((event) => this.runs.take(event));
+        const own = events.filter(({ listId }) => this.running.has(listId));
         if (own.length > 0) this.page?.notify('listEvents', own);
       }),
       lsp.resourcesSoFar.on((soFar) => this.page?.notify('resourcesSoFar', soFar)),
@@ -206,7 +205,7 @@ export class Bridge {
    * Stops the requests of the page before a reload: the new page does not know them.
    */
   private begin(): void {
-    const interrupted = this.runs.size > 0;
+    const interrupted = this.running.size > 0;
     this.page?.dispose();
     this.ready = false;
     this.page = new PanelServer(this.post, this.handlers(interrupted), failureOfRequest, (text) =>
@@ -239,7 +238,8 @@ export class Bridge {
       checkMatches: ask('etcdList/checkMatches'),
       completeSelector: ask('etcdList/completeSelector'),
       keepQuery: (kept) => keepLastQuery(memory, kept).then(nothing),
-      keepView: ({ listId, view }) => this.keepView(listId, view).then(nothing),
+      keepView: ({ listId, view }) =>
+        this.record((history) => history.update(listId, { view: keptView(view) })).then(nothing),
       pastedRequest: ask('etcdList/pastedRequest'),
       examineText: ({ text }) => {
         const paste = explainPaste(text);
@@ -286,7 +286,7 @@ export class Bridge {
       openSetting: ({ id }) => workbench.openSetting(id).then(nothing),
       openCheaperGuide: () =>
         workbench.openSection('explain.md', 'make-a-list-cheaper').then(nothing),
-      hasAgreed: (params) => Promise.resolve(this.setup.workbench.hasAgreed(params)),
+      readOn: ask('etcdList/readOn'),
       confirmUnlimited: async (params) => ({ yes: await this.confirm(params) }),
     };
   }
@@ -340,8 +340,12 @@ export class Bridge {
     const { given, givenRun } = this;
     if (givenRun && runsGivenQuery(givenRun, params)) givenRun.isOutdated = true;
     const onEnd = given && runsGivenQuery(given, params) ? given.onEnd : undefined;
+    if (this.running.has(params.listId)) throw refused('This list is already running.');
+
+    this.running.add(params.listId);
     try {
-      const done = await this.runs.list(params, token);
+      const done = await this.setup.lsp.request('etcdList/list', params, token);
+      void this.record((history) => history.add(toHistoryEntry(done)));
       const { total, failure } = done;
       onEnd?.({ total, ...(failure && { failure }) });
       if (given && onEnd) this.givenRun = { ...given, listId: params.listId, total };
@@ -349,27 +353,23 @@ export class Bridge {
     } catch (error) {
       onEnd?.({ failure: failureOfRequest(error) });
       throw error;
+    } finally {
+      this.running.delete(params.listId);
     }
   }
 
   private async etcdCost(listId: string): Promise<EtcdCost> {
     const run = this.givenRun;
-    const etcdCost = await this.runs.etcdCost(listId);
+    const etcdCost = await this.setup.lsp.request('etcdList/etcdCost', { listId });
+    void this.record((history) => history.update(listId, { etcdCost }));
     if (run?.listId === listId && !run.isOutdated) run.onEnd({ total: run.total, etcdCost });
     return etcdCost;
   }
 
-  private async keepView(listId: string, view: StoredView): Promise<void> {
-    const entry = this.runs.setView(listId, keptView(view));
-    if (!entry) return;
-
-    await this.history.update(entry);
-    this.refreshHistory();
-  }
-
-  private async record(entry: HistoryEntry): Promise<void> {
+  /** Changes the history, and shows it. */
+  private async record(change: (history: History) => Promise<void>): Promise<void> {
     try {
-      await this.history.add(entry);
+      await change(this.history);
       this.refreshHistory();
     } catch (error) {
       const { sentence }: Failure = failureOfRequest(error);
@@ -383,8 +383,8 @@ const nothing = (): null => null;
 /** Whether a list request runs the given query. A later page or another connection does not count. */
 function runsGivenQuery(
   given: GivenQuery,
-  { handle, query, follow, position }: Params<'list'>,
+  { handle, query, follow, more }: Params<'list'>,
 ): boolean {
-  if (position || handle.number !== given.handle.number) return false;
+  if (more || handle.number !== given.handle.number) return false;
   return given.follow === follow && sameQuery(given.query, query);
 }

@@ -1,6 +1,5 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
 import { withAddress } from '#protocol/connections/sources';
-import { withPlan } from '#protocol/costs/storedRun';
 import { headAndTail } from '#protocol/messages/keptRequests';
 import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/messages/schema';
@@ -33,7 +32,7 @@ export class History {
     const kept = this.memory.get(historyKey);
     if (!Array.isArray(kept)) return [];
 
-    const entries = kept.filter((entry) => fits(HistoryEntry, entry)).map(withPlan);
+    const entries = kept.filter((entry) => fits(HistoryEntry, entry));
     if (!this.connections) return entries;
 
     const known = this.connections.all();
@@ -51,17 +50,18 @@ export class History {
     return entries.filter((entry, index) => keys.indexOf(repeatKey(entry)) === index);
   }
 
-  /** A list that was continued or worked out replaces its earlier entry, which has the same start time. */
+  /** A run that was continued replaces its earlier entry, which has the same start time. */
   async add(entry: HistoryEntry): Promise<void> {
-    const replaces = entry.isContinued === true || entry.etcdCost !== undefined;
-    const others = this.entries().filter(({ at }) => !(replaces && at === entry.at));
+    const others = this.entries().filter(({ at }) => !(entry.isContinued && at === entry.at));
     await this.memory.update(historyKey, bounded([entry, ...others]));
   }
 
-  /** Gives an entry another view. It keeps its place, and one that was removed stays so. */
-  async update({ at, view }: Required<Pick<HistoryEntry, 'at' | 'view'>>): Promise<void> {
-    const entries = this.entries().map((each) => (each.at === at ? { ...each, view } : each));
-    await this.memory.update(historyKey, entries);
+  /** Gives an entry its view or its plan. It keeps its place, and one that was removed or continued stays so. */
+  async update(listId: string, change: Pick<HistoryEntry, 'view' | 'etcdCost'>): Promise<void> {
+    const entries = this.entries().map((each) =>
+      each.listId === listId ? { ...each, ...change } : each,
+    );
+    await this.memory.update(historyKey, bounded(entries));
   }
 
   /** Also removes the query's earlier runs, one of which would take its row in Recent. */
@@ -75,14 +75,14 @@ export class History {
   }
 }
 
-/** Trims the history to its size limits: first drops requests of long runs, then the receipts of the oldest runs. */
+/** Trims the history to its size limits: first drops requests of long runs, then the receipts and notes of the oldest runs. */
 export function bounded(entries: readonly HistoryEntry[]): readonly HistoryEntry[] {
   let size = 0;
   return entries.slice(0, maxRuns).map((entry) => {
     const kept = withRequests(entry, headAndTail);
     const length = JSON.stringify(kept).length;
     const fits = size + length <= maxSize;
-    const smaller = fits ? kept : withRequests(kept, () => []);
+    const smaller = fits ? kept : { ...withRequests(kept, () => []), notes: [] };
     size += fits ? length : JSON.stringify(smaller).length;
     return smaller;
   });

@@ -40,11 +40,10 @@ export function createWorkbench(
     runCommand: async (command) => {
       await commands.executeCommand(command);
     },
-    hasAgreed: ({ resource, handle }) => largeReads.hasAgreed(resource, handle),
-    confirm: ({ text, resource, fillsCache, handle }, afterDialog) =>
-      fillsCache
-        ? confirmed(text, 'Fill the watch cache').finally(afterDialog)
-        : largeReads.confirm(text, resource, handle, afterDialog),
+    confirm: (read, afterDialog) =>
+      read.fillsCache
+        ? confirmed(read.text, 'Fill the watch cache').finally(afterDialog)
+        : largeReads.confirm(read, afterDialog),
     openObject: ({ row, ...params }, token) =>
       objects.open(
         { ...params, key: row.key, reveal: false, ...(row.foundIn && { field: row.foundIn }) },

@@ -1,4 +1,4 @@
-/** Collects the events of a list for the results document. */
+/** What the results document shows of a query: its rows and progress, and at the end its run's record. */
 import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { counted } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
@@ -7,12 +7,12 @@ import type {
   ListDone,
   ListEvent,
   ListTotal,
-  RequestEntry,
   ListRow,
+  RequestEntry,
   ListQuery,
 } from '#protocol/model';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import { isOwnRead } from '#protocol/costs/listCost';
+import { isOwnRead, listBytes } from '#protocol/costs/listCost';
 import type { ServedPage } from '#protocol/costs/served';
 import { kindsDoneText } from '#protocol/wording/kindsText';
 import type { Result } from './resultText';
@@ -25,14 +25,14 @@ export class Collected implements Result {
   inOneNamespace = false;
   columns: ListColumns | null = null;
   limit = 0;
-  /** Counted only while the list follows its tokens. */
   lists = 0;
   readonly rows: ListRow[] = [];
   rowCount = 0;
-  private readonly bytesOf = new Map<number, number>();
+  /** The numbers of the list's requests so far, for its progress. */
+  private readonly requests = new Set<number>();
   bytes = 0;
   warnings: readonly string[] = [];
-  readonly notices: string[] = [];
+  notices: readonly string[] = [];
   total: ListTotal | undefined;
   etcdCost: EtcdCost | undefined;
   unreadable: ListDone['unreadable'] = [];
@@ -67,18 +67,14 @@ export class Collected implements Result {
         return;
       case 'page':
         if (body.page.kinds) this.allKinds = body.page;
-        else this.addBytes(body.page);
+        this.requests.add(body.page.n);
         this.arriving = body.arriving;
-        return;
-      case 'totals':
-        this.total = body.total;
-        this.lists += 1 + (body.earlierPages?.length ?? 0);
         return;
       case 'columns':
         this.columns = body.columns;
         return;
-      case 'notice':
-        if (!body.isProgress && this.notices.length < MAX_NOTICES) this.notices.push(body.text);
+      default:
+      // The record brings the totals and the notes.
     }
   }
 
@@ -87,22 +83,19 @@ export class Collected implements Result {
     if (request.endKey === null) this.limit = 0;
 
     // A stream is known to be refused only after it has started.
-    if (isOwnRead(request)) this.bytesOf.delete(request.n);
-    else this.addBytes(request);
+    if (isOwnRead(request)) this.requests.delete(request.n);
+    else this.requests.add(request.n);
   }
 
-  private addBytes({ n, bytes }: Pick<RequestEntry, 'n' | 'bytes'>): void {
-    this.bytes += bytes - (this.bytesOf.get(n) ?? 0);
-    this.bytesOf.set(n, bytes);
-  }
-
-  done({ total, unreadable, moreUnreadable = 0, failure, damage }: ListDone): void {
-    // A list that fails sends no totals of its own.
-    if (failure) this.lists++;
+  done(run: ListDone): void {
+    const { total, unreadable, skipped = 0, notes, revisionsNote, failure } = run;
     this.total = total;
-    this.damage = damage;
+    this.bytes = listBytes(run) ?? 0;
+    this.lists = run.pagesRead + (failure ? 1 : 0);
+    this.notices = [revisionsNote ?? [], notes].flat().slice(0, MAX_NOTICES);
+    this.damage = run.damage;
     this.unreadable = unreadable;
-    this.moreUnreadable = moreUnreadable;
+    this.moreUnreadable = skipped - unreadable.length;
     this.end(failure?.sentence ?? '');
   }
 
@@ -114,7 +107,7 @@ export class Collected implements Result {
 
   get progress(): string {
     const kinds = this.allKinds?.kinds;
-    const done = kinds ? kindsDoneText(kinds) : counted(this.bytesOf.size, 'request');
+    const done = kinds ? kindsDoneText(kinds) : counted(this.requests.size, 'request');
     return joined([counted(this.rowCount, 'row'), done, arrivingText(this.arriving)]);
   }
 }

@@ -1,10 +1,12 @@
 /** Runs one list of a query file through the language server, as the panel's Run does. */
 import { randomUUID } from 'node:crypto';
 import type { CancellationToken } from 'vscode';
-import type { ConnectionHandle, WithHandle } from '#protocol/messages/handle';
+import { CancellationTokenSource } from 'vscode-jsonrpc';
+import type { WithHandle } from '#protocol/messages/handle';
 import { checkThenList } from '#protocol/queries/checkThenList';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
+import type { LargeRead } from '../common/largeReads';
 import { cancelledFailure, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 
@@ -30,14 +32,7 @@ export class Lists {
 
   constructor(
     private readonly server: ListServer,
-    /** Asks before a read of everything. */
-    private readonly confirm: (
-      text: string,
-      resource: string,
-      handle: ConnectionHandle,
-    ) => Promise<boolean>,
-    private readonly hasAgreed: (resource: string, handle: ConnectionHandle) => boolean = () =>
-      false,
+    private readonly confirm: (read: LargeRead) => Promise<boolean>,
   ) {}
 
   /**
@@ -51,12 +46,10 @@ export class Lists {
   ): Promise<QueryDone> {
     const { server } = this;
     const listId = `${this.session}-query-${++this.count}`;
-    const read = { query, extent: follow ? 'all' : 1 } as const;
-    const ended = await checkThenList(read, {
+    const ended = await checkThenList(query, {
       check: () => server.request('etcdList/check', query, token),
       measure: () => server.request('etcdList/measure', { ...query, handle }, token),
-      hasAgreed: () => Promise.resolve(this.hasAgreed(query.resource, handle)),
-      confirm: (text) => this.confirm(text, query.resource, handle),
+      confirm: (text) => this.confirm({ text, resource: query.resource, handle }),
       isWanted: () => true,
       list: (clearance) => this.list({ listId, query, handle, follow, ...clearance }, hear, token),
     });
@@ -78,17 +71,30 @@ export class Lists {
     hear: ListListener,
     token: CancellationToken,
   ): Promise<ListDone> {
+    const { listId: id, query, handle } = params;
+    const stop = new CancellationTokenSource();
+    const stopping = token.onCancellationRequested(() => stop.cancel());
+    if (token.isCancellationRequested) stop.cancel();
+
+    const answer = async (text: string): Promise<void> => {
+      const isAgreed = await this.confirm({ text, resource: query.resource, handle, isRest: true });
+      if (isAgreed) await this.server.request('etcdList/readOn', { id });
+      else stop.cancel();
+    };
+
     const listening = this.server.listEvents.on((events) => {
-      this.take(
-        events.filter((event) => event.listId === params.listId),
-        hear,
-      );
+      const own = events.filter((event) => event.listId === id);
+      this.take(own, hear);
+      for (const { body } of own) {
+        if (body.kind === 'question') answer(body.text).catch(() => stop.cancel());
+      }
     });
-    const how = { acknowledged: true, silent: true, cells: true };
+    const how = { acknowledged: true, silent: true, cells: true, asks: true };
     try {
-      return await this.server.request('etcdList/list', { ...params, ...how }, token);
+      return await this.server.request('etcdList/list', { ...params, ...how }, stop.token);
     } finally {
       listening.dispose();
+      stopping.dispose();
     }
   }
 

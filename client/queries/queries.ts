@@ -51,11 +51,7 @@ export class Queries {
     const lenses = new ReceiptLenses(lsp, this.runs);
     this.files = new QueryFiles(lsp, cursor);
     this.runner = new QueryRunner({
-      lists: new Lists(
-        lsp,
-        (...question) => setup.largeReads.confirm(...question),
-        (...read) => setup.largeReads.hasAgreed(...read),
-      ),
+      lists: new Lists(lsp, (read) => setup.largeReads.confirm(read)),
       runs: this.runs,
       files: this.files,
       contexts: this.contexts,

@@ -40,7 +40,8 @@ import { queryCapabilities } from './language/queryCapabilities';
 import { languageCapabilities, registerLanguage } from './language/registerLanguage';
 import { registerSelectorInputs } from './language/selectorInputs';
 import { connectionFacts, type KnownServer } from './connectionFacts';
-import { registerList } from './lists/list';
+import { Questions } from './lists/readGuard';
+import { registerRuns } from './lists/run';
 import { registerServe } from './lists/serve';
 import { registerWatch } from './lists/watch';
 import { LabelStore } from './labelIndexes/labelStore';
@@ -109,8 +110,10 @@ export function startServer(parts: ServerParts): () => void {
   const readFile = readSmallFile;
   registerConnection(router, { ...shared, logins, etcdOpener, readFile, startDemo });
   registerConnectionHelp(router, shared);
-  registerList(router, {
+  const questions = new Questions(router);
+  registerRuns(router, {
     ...shared,
+    questions,
     onRun: (run) => stored.noteRun(run),
     sendEvents: (events) => send('etcdList/listEvents', events),
     onTaken: (listener) => {
@@ -120,7 +123,7 @@ export function startServer(parts: ServerParts): () => void {
       });
     },
   });
-  registerWatch(router, shared);
+  registerWatch(router, { ...shared, questions });
   registerServe(router, shared, notify);
   registerResources(router, notify);
   registerExplorer(router, notify);

@@ -94,40 +94,6 @@ export const defaultQuery: ListQuery = {
   skipUnreadable: false,
 };
 
-/** Where a list continues an earlier one with the same query. */
-export const ListPosition = record({
-  /** The token of the next page. It replaces the query's own position. */
-  continueToken: text(),
-  /** The earlier list. */
-  listId: text(200),
-  /** Number of rows kept from the earlier lists. */
-  rows: whole(0, Number.MAX_SAFE_INTEGER),
-});
-export type ListPosition = TypeOf<typeof ListPosition>;
-
-export const ListParams = record({
-  /** Chosen by the caller; events of this list carry it. */
-  listId: text(200),
-  query: ListQuery,
-  /** Absent for a list that begins as its query says. */
-  position: v.optional(ListPosition),
-  /** Follow all tokens to the end. */
-  follow: flag,
-  /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */
-  confirmed: flag,
-  /** The list was just measured: that read comes first in its receipt, as a sample. */
-  measured: v.exactOptional(flag),
-  /** Batches of events are answered by `etcdList/taken`; the list waits for a client that lags. */
-  acknowledged: v.exactOptional(flag),
-  /** The client shows its own progress. */
-  silent: v.exactOptional(flag),
-  /** Rows come with the cells of kubectl's wide table. */
-  cells: v.exactOptional(flag),
-  /** Reads an API server's `/metrics` before and after the list. */
-  serverCounters: v.optional(flag),
-});
-export type ListParams = TypeOf<typeof ListParams>;
-
 export interface ListRow {
   /** Etcd key in hex, to open the object. */
   readonly key: string;
@@ -233,7 +199,7 @@ export const RequestEntry = record({
 });
 export type RequestEntry = TypeOf<typeof RequestEntry>;
 
-/** What the panel's chart needs beyond the receipt. History does not keep it. */
+/** What the panel's chart needs beyond the receipt. */
 export interface RequestDetails extends Pick<RequestEntry, 'decodeMs' | 'sharedLink'> {
   /** For a stream: its chunks, in order. */
   readonly chunkSizes?: readonly { readonly keys: number; readonly matched: number }[];
@@ -259,6 +225,8 @@ export const TotalEntry = record({
   remainingItemCount: v.nullable(number),
   naiveRequests: v.nullable(number),
   streamed: flag,
+  /** The objects that filled our watch cache first. They are in no other figure. */
+  cacheFill: v.exactOptional(number),
   /** A page began at a token that may have lost its key. */
   mayHaveSkipped: v.exactOptional(trueOrAbsent),
   /** Absent if etcd served the list. */
@@ -273,7 +241,7 @@ export type TotalEntry = TypeOf<typeof TotalEntry>;
 export const ListTotal = v.union([TotalEntry, ServedTotal]);
 export type ListTotal = TotalEntry | ServedTotal;
 
-/** Pushed while a list runs. `seq` counts from 0 without gaps within one `listId`. */
+/** Pushed while a run is read. `seq` counts from 0 without gaps within one `listId`. */
 export interface ListEvent {
   readonly listId: string;
   readonly seq: number;
@@ -296,13 +264,10 @@ export interface ListEvent {
     /** Before the first rows, where their cells were asked for. */
     | { readonly kind: 'columns'; readonly columns: ListColumns }
     | { readonly kind: 'rows'; readonly rows: readonly ListRow[] }
-    /** The totals so far of a list that follows its tokens, after each page of the client's. */
-    | {
-        readonly kind: 'totals';
-        readonly total: ListTotal;
-        /** The ends of the pages whose totals these replaced before they were sent. */
-        readonly earlierPages?: readonly PageEnd[];
-      }
+    /** The run's totals so far: when it goes on, and after each page if all are read. */
+    | ({ readonly kind: 'totals' } & Pick<RunRecord, 'total' | 'snapshots'>)
+    /** The run has paused. Answer with `etcdList/readOn`, or cancel it. */
+    | { readonly kind: 'question'; readonly text: string }
     | ({ readonly kind: 'notice'; readonly text: string } & NoticeLife);
 }
 
@@ -314,27 +279,17 @@ export interface NoticeLife {
   readonly mixesRevisions?: true;
 }
 
-/** The token of a page, and the rows of its list up to there. */
-export type PageEnd = Pick<ListTotal, 'continue' | 'returned'>;
-
 /** Acknowledges all events of a list up to this number. */
 export const Taken = record({ listId: text(200), seq: whole(0, Number.MAX_SAFE_INTEGER) });
 export type Taken = TypeOf<typeof Taken>;
 
-export interface UnreadableEntry {
-  readonly key: string;
-  readonly reason: string;
-}
+const UnreadableEntry = record({ key: text(), reason: text() });
+export type UnreadableEntry = TypeOf<typeof UnreadableEntry>;
 
-export interface ListDone {
+/** The answer when a run ends: its record, and what only its open source can say. */
+export interface ListDone extends RunRecord {
   /** For a damaged snapshot, as in the connection's status. */
   readonly damage?: string;
-  readonly total: ListTotal;
-  readonly unreadable: readonly UnreadableEntry[];
-  /** Skipped objects that `unreadable` has no room for; absent if none. */
-  readonly moreUnreadable?: number;
-  /** Present when the list failed; rows already sent stay valid. */
-  readonly failure?: Failure;
   /** Storage roots that hold keys, where the connection's holds none. */
   readonly otherRoots?: readonly string[];
   /** How to run the same query elsewhere. */
@@ -380,6 +335,8 @@ export interface Measure {
   readonly isServed?: boolean;
   /** No sample was read, so `bytes` is the most that the objects can have. */
   readonly isSizeUnknown?: boolean;
+  /** For all of the storage root, whose kinds no sample covers: etcd's size in use. */
+  readonly mostBytes?: number;
 }
 
 export const OpenObjectParams = record({
@@ -447,8 +404,37 @@ export type GridSort = TypeOf<typeof GridSort>;
 export const StoredView = record({ filter: text(), sort: v.nullable(GridSort) });
 export type StoredView = TypeOf<typeof StoredView>;
 
-/** One past run, kept without values. */
-export const HistoryEntry = record({
+/** How far a list is read: a number of pages, or to its end. */
+const Extent = v.union([whole(1, Number.MAX_SAFE_INTEGER), oneOf(['all'])]);
+export type Extent = TypeOf<typeof Extent>;
+
+/** Where the rows of a later revision begin. A revision is null until a list has said it. */
+const RevisionChange = record({
+  /** The index of the first such row. */
+  at: number,
+  revision: v.nullable(text()),
+  /** The revision of the rows before it. */
+  before: v.nullable(text()),
+});
+
+/** The end of a whole page: its continue token, and the rows of the run up to there. */
+const PageEnd = record({ token: text(), rows: number });
+export type PageEnd = TypeOf<typeof PageEnd>;
+
+/** The members of a run that earlier releases did not store. */
+const newerMembers = {
+  /** The id of the request that read the run last. */
+  listId: text(200),
+  /** What to read in order to repeat the run. */
+  extent: Extent,
+  /** The LIST requests that gave a whole page. */
+  pagesRead: number,
+  notes: texts(Infinity),
+  snapshots: listOf(RevisionChange, Infinity),
+};
+
+const entryMembers = {
+  /** When the run began, in milliseconds since 1970. */
   at: number,
   connection: text(),
   /** Absent in older entries. */
@@ -473,6 +459,69 @@ export const HistoryEntry = record({
   kind: v.exactOptional(KindNames),
   /** Unreadable objects that the run skipped; absent if none. */
   skipped: v.exactOptional(number),
+  /** Says that the rows are of several revisions. */
+  revisionsNote: v.exactOptional(text()),
+  /** How the run ended, unless it came to the end of its extent. Its rows stay valid. */
   failure: v.exactOptional(Failure),
+};
+
+/** A run as it is stored, without values. `toRunRecord` opens it. */
+export const HistoryEntry = record({
+  ...entryMembers,
+  listId: v.exactOptional(newerMembers.listId),
+  extent: v.exactOptional(newerMembers.extent),
+  pagesRead: v.exactOptional(newerMembers.pagesRead),
+  notes: v.exactOptional(newerMembers.notes),
+  snapshots: v.exactOptional(newerMembers.snapshots),
 });
 export type HistoryEntry = TypeOf<typeof HistoryEntry>;
+
+/**
+ * The one record of a run: a list, and the pages that the user added to it. Only the language server
+ * writes it. It gets the record back to read more.
+ */
+export const RunRecord = record({
+  ...entryMembers,
+  ...newerMembers,
+
+  // The members below are never stored.
+  /** Each page that had a continue token, in order. */
+  tokens: listOf(PageEnd, Infinity),
+  /** Where the run can go on. Null before its first whole page, and after its last. */
+  resume: v.nullable(PageEnd),
+  /** `total` without the pages that were interrupted. */
+  complete: v.nullable(ListTotal),
+  /** The numbers of the etcd requests for those pages. */
+  interrupted: listOf(number, Infinity),
+  /** The first of the skipped objects. */
+  unreadable: listOf(UnreadableEntry, Infinity),
+});
+export type RunRecord = TypeOf<typeof RunRecord>;
+
+/** Starts a run, or with `more` continues one. Cancel the request to stop it. */
+export const ListParams = record({
+  /** Chosen by the caller; events of this list carry it. */
+  listId: text(200),
+  query: ListQuery,
+  /** Goes on after the run's last whole page; with `atLatest`, at the token that its 410 offered. */
+  more: v.optional(record({ run: RunRecord, atLatest: v.optional(flag) })),
+  /** Follow all tokens to the end. */
+  follow: flag,
+  /** Without `follow`: how many pages to read. Defaults to 1. */
+  pages: v.optional(whole(1, Number.MAX_SAFE_INTEGER)),
+  /** The client answers a `question`, so the run pauses once it has read much. */
+  asks: v.exactOptional(flag),
+  /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */
+  confirmed: flag,
+  /** The list was just measured: that read comes first in its receipt, as a sample. */
+  measured: v.exactOptional(flag),
+  /** Batches of events are answered by `etcdList/taken`; the list waits for a client that lags. */
+  acknowledged: v.exactOptional(flag),
+  /** The client shows its own progress. */
+  silent: v.exactOptional(flag),
+  /** Rows come with the cells of kubectl's wide table. */
+  cells: v.exactOptional(flag),
+  /** Reads an API server's `/metrics` before and after the list. */
+  serverCounters: v.optional(flag),
+});
+export type ListParams = TypeOf<typeof ListParams>;

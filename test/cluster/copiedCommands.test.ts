@@ -90,7 +90,6 @@ async function openPanel(client: Client, status: ConnectionStatus) {
   const handlers: Partial<PanelHandlers> = {
     ready: () => Promise.resolve({ status, trusted: true, interrupted: false, ...nothingKept }),
     check: (query) => client.request('etcdList/check', query),
-    hasAgreed: () => Promise.resolve(true),
     measure: (params) => client.request('etcdList/measure', params),
     commands: (params) => client.request('etcdList/commands', params),
     copy: ({ text }) => Promise.resolve(copied.push(text)).then(() => null),

@@ -11,7 +11,6 @@ import {
   treeRow,
 } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { dialog } from './support/parts';
 import { until } from './support/waiting';
 import type { Workbench } from './support/workbench';
 
@@ -46,13 +45,8 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     await panel.footerSays(/^100 rows · more may follow/);
     // Recent still has the runs of earlier suites.
     await row(/^pods -l app=nginx · limit 100\s.*100 rows from 12,700 keys/s).waitFor();
-    await panel.button('Fetch all pages').click();
-    await dialog(code)
-      .getByText(/^The remaining pages read about 10,099 pods, about 2\d MB/)
-      .waitFor();
-    await panel.untilEnded(() =>
-      dialog(code).getByRole('button', { name: 'Read everything' }).click(),
-    );
+    // The demo loads no server, so its 40 MB need no question.
+    await panel.follow('Fetch all pages');
     expect(await code.page.evaluate('toasts')).toEqual([]);
   });
 

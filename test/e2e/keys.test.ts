@@ -3,7 +3,7 @@ import type { Locator } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
-import { dialog, editorShows } from './support/parts';
+import { editorShows } from './support/parts';
 import { pick } from './support/quickPick';
 import type { Workbench } from './support/workbench';
 import { until } from './support/waiting';
@@ -69,10 +69,6 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await keyboard.type('1');
     await panel.untilEnded(() => keyboard.press('Enter'));
     await tabTo(code, panel.button('Fetch all pages'));
-    await keyboard.press('Enter');
-    await until('the focus in the question', () =>
-      hasFocus(dialog(code).getByRole('button', { name: 'Read everything' })),
-    );
     await keyboard.press('Enter');
     await panel.footerSays(/^\d{2,} rows · loading/);
     await until('the focus on Stop', () => hasFocus(panel.button('Stop')));

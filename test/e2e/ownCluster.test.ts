@@ -168,7 +168,7 @@ kubectl get events --sort-by=.lastTimestamp
       data: { light, table: 'x'.repeat(700_000 + i) },
     });
 
-    it('asks before a large search, finds the text, and watches it come and go', async () => {
+    it('searches large objects, finds the text, and watches it come and go', async () => {
       const code = workbench();
       for (let i = 10; i < 42; i++) {
         await cluster.api.send('POST', CONFIG_MAPS, {}, tile(i, i % 10 === 5 ? 'amber' : 'green'));
@@ -176,11 +176,7 @@ kubectl get events --sort-by=.lastTimestamp
 
       const panel = await startOn('three');
       await panel.ask({ resource: 'configmaps', contains: 'amber', limit: '2' });
-      await panel.untilEnded(async () => {
-        await panel.button('Run').click();
-        await code.page.getByText(/may download all 32 configmaps/).waitFor();
-        await code.page.getByRole('button', { name: 'Read everything' }).click();
-      });
+      await panel.follow('Run');
       await panel.footerSays(/^2 rows/);
       await panel.totals.getByText(/it sent \d+ whole objects, and we kept 2\.\s*$/).waitFor();
       await screens(code, '10 search with a limit');

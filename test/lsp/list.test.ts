@@ -71,10 +71,9 @@ describe('a list', () => {
   it('reports the progress of a long list, with the rows of earlier pages', async () => {
     const asked = query({ limit: '700' });
     const first = { listId: 'first', query: asked, follow: false, confirmed: false };
-    const { total } = await client.request('etcdList/list', first);
-    const position = { continueToken: total.continue, listId: 'first', rows: 700 };
+    const more = { run: await client.request('etcdList/list', first) };
     gate.hold('/RangeStream');
-    await listWithProgress({ ...first, listId: 'rest', follow: true, position });
+    await listWithProgress({ ...first, listId: 'rest', follow: true, more });
     expect(client.progress[0]).toMatchObject({ kind: 'begin', title: 'Fetching all pages' });
     const messages = () =>
       client.progress.flatMap((each) => (each as { message?: string }).message ?? []);

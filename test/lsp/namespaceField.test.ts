@@ -32,8 +32,7 @@ it("advises a namespace once, also for the pages after the user's token", async 
   const asked = { fieldSelector: 'metadata.namespace=yard', limit: '2' };
   const given = { ...asked, continueToken: (await list(client, asked)).total.continue };
   client.events.length = 0;
-  const continueToken = (await list(client, given)).total.continue;
-  await list(client, given, { position: { continueToken, listId: 'list', rows: 2 } });
+  await list(client, given, { more: { run: await list(client, given) } });
   const advice = client.events.filter(
     ({ body }) => body.kind === 'notice' && body.text.endsWith('-n yard'),
   );

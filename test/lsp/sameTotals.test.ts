@@ -42,7 +42,6 @@ async function inPanel(
   const store = new Store({ ...initialState(), ready: true, status, query: asked });
   const call = (method: string, params: unknown): Promise<unknown> => {
     if (method === 'confirmUnlimited') return Promise.resolve({ yes: true });
-    if (method === 'hasAgreed') return Promise.resolve(false);
     if (method === 'taken') return client.notify('etcdList/taken', params);
     return client.rpc.sendRequest(`etcdList/${method}`, params);
   };

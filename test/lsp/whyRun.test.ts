@@ -99,10 +99,8 @@ it.each([
   expect(stopped.phase).toBe('stopped');
   expect(givenByRun(stopped)).toMatchObject({ keys: '4000' });
 
-  const { token: continueToken, rows } = stopped.resume!;
-  const next = { listId: 'resumed', continueToken, follow: true, cause: 'resume' } as const;
-  const position = { continueToken, listId: 'stopped', rows };
-  const resumed = await list(continuedRun(stopped, next), { position });
+  const next = { listId: 'resumed', extent: 'all', cause: 'resume' } as const;
+  const resumed = await list(continuedRun(stopped, next), { more: { run: stopped.record! } });
   expect(resumed.requests.length).toBeGreaterThan(whole.requests.length);
   expect(givenByRun(whole)).toMatchObject({ keys: '4000' });
   expect(givenByRun(resumed)).toEqual(givenByRun(whole));

@@ -67,7 +67,7 @@ export type Message =
   | { readonly type: 'pinToCompare' }
   | { readonly type: 'why' }
   | { readonly type: 'details'; readonly open: boolean }
-  | ({ readonly type: 'run'; readonly at: number } & Omit<ListToRun, 'extent'> & Continuation)
+  | ({ readonly type: 'run'; readonly at: number } & ListToRun & Continuation)
   | { readonly type: 'watchCaches'; readonly watchCaches: readonly WatchCacheInfo[] }
   | {
       readonly type: 'columnChoice';
@@ -365,8 +365,8 @@ function viewOfNewList({ run, view: { filter, sort } }: PanelState, begin: Begin
 
 function started({ run, status }: PanelState, message: Begin): Run {
   if (message.cause === 'fresh' || !run) {
-    const { listId, query, follow, at } = message;
-    const fresh = { ...freshRun(listId, query, follow, nameOf(status)), at };
+    const { listId, query, extent, at } = message;
+    const fresh = { ...freshRun(listId, query, extent === 'all', nameOf(status)), extent, at };
     if (status.state !== 'connected') return fresh;
 
     const { connectionNumber, source, cannot, damage, writeTime } = status;

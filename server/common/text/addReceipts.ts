@@ -35,6 +35,7 @@ export function addReceipts<T extends ReceiptTotal>(before: T, last: T, limit: b
     requests: before.requests + last.requests,
     ...(refusedStreams > 0 && { refusedStreams }),
     ...(samples && { samples }),
+    ...(before.cacheFill !== undefined && { cacheFill: before.cacheFill + (last.cacheFill ?? 0) }),
     ...(last.counted !== undefined && { counted: (before.counted ?? 0) + last.counted }),
     // The count of the last page lacks the skipped keys.
     ...(before.mayHaveSkipped && { mayHaveSkipped: true, remainingItemCount: null }),

@@ -13,6 +13,8 @@ export interface SampleCost {
 export interface OwnReads {
   readonly samples?: SampleCost | undefined;
   readonly refusedStreams?: number | undefined;
+  /** The objects that filled our watch cache. */
+  readonly cacheFill?: number | undefined;
 }
 
 export function addSamples(a?: SampleCost, b?: SampleCost): SampleCost | undefined {
@@ -37,11 +39,15 @@ export function sampleCost(requests: readonly Read[]): SampleCost | undefined {
 }
 
 /** `1 request to check for RangeStream`; empty if there were no such reads. */
-export function describeOwnReads({ samples, refusedStreams = 0 }: OwnReads): string {
+export function describeOwnReads({ samples, refusedStreams = 0, cacheFill }: OwnReads): string {
   const parts = samples === undefined ? [] : [samplesText(samples)];
   if (refusedStreams > 0) {
     const count = samples ? thousands(refusedStreams) : counted(refusedStreams, 'request');
     parts.push(`${count} to check for RangeStream`);
+  }
+
+  if (cacheFill !== undefined) {
+    parts.push(`${counted(cacheFill, 'key')} from etcd to fill the watch cache`);
   }
 
   return parts.join(' and ');

@@ -3,14 +3,14 @@ import { concatBytes, prefixEnd, prefixStart, utf8 } from '#common/cluster/bytes
 import { sum } from '#common/collections/sum';
 import { isEtcdError, undefinedIfDenied } from '#engine/etcd/errors';
 import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
-import { nextOptions, withLimit, type PageStore } from '#engine/lists/pages';
+import { nextOptions, withLimit, type ListPage, type PageStore } from '#engine/lists/pages';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { StoredValue } from '#engine/lists/targets/target';
 import { findSplitKeys, type Ranker } from '#engine/samples/samplePlaces';
 import type { SampleShape } from '#engine/samples/sampleRange';
 import { isStoreError } from '#engine/store/errors';
 import { decodeIfValid, encodeContinue } from '#engine/store/tokens/continueToken';
-import { MAX_LIGHT_BYTES, MAX_LIGHT_OBJECTS } from '#protocol/queries/unlimited';
+import { MAX_LIGHT_BYTES, MAX_UNASKED_KEYS } from '#protocol/queries/unlimited';
 import { ClusterError } from './apiServer/client/errors';
 import { sampleSize } from './usage/sampleSize';
 
@@ -21,6 +21,8 @@ export interface ListSize {
 
 const SPREAD: Partial<SampleShape> = { objects: 32, places: 9, probes: 12 };
 const FIRST_KEYS: Partial<SampleShape> = { objects: 8, places: 1, probes: 0 };
+/** The sample before a read without a limit starts no request beyond this. */
+const MAX_SAMPLE_BYTES = 2e6;
 
 interface StoredRange {
   readonly etcd: EtcdReader;
@@ -31,11 +33,12 @@ interface StoredRange {
   readonly onValue?: (kv: KeyValue) => void;
 }
 
+const startOf = ({ keyPrefix, continueToken }: StoredRange): Uint8Array =>
+  decodeIfValid(continueToken, keyPrefix)?.key ?? prefixStart(keyPrefix);
+
 /** Samples a range in etcd. Throws `EtcdError`. */
 export async function storedListSize(list: StoredRange, sample = SPREAD): Promise<ListSize> {
-  const { keyPrefix, continueToken } = list;
-  const start = decodeIfValid(continueToken, keyPrefix)?.key ?? prefixStart(keyPrefix);
-  const range = { ...list, start, end: prefixEnd(keyPrefix) };
+  const range = { ...list, start: startOf(list), end: prefixEnd(list.keyPrefix) };
   return sampleSize({ ...range, sample }).catch((error: unknown) => {
     if (!isEtcdError(error, 'replyTooLarge')) throw error;
 
@@ -46,18 +49,52 @@ export async function storedListSize(list: StoredRange, sample = SPREAD): Promis
 
 /** Like `storedListSize`, but reads only the first keys if the whole database is a light read. */
 export async function roughListSize(list: StoredRange): Promise<ListSize> {
-  const { etcd, signal } = list;
+  return sizeWithin(await readSizeInUse(list), list);
+}
+
+/**
+ * Measures a read without a limit, at little cost. It does not sample as few keys as the default limit
+ * reads, and gives them 0 bytes. `inUse` is the size of all of etcd, or Infinity if unknown.
+ */
+export async function unlimitedListSize(
+  list: StoredRange,
+): Promise<ListSize & { readonly inUse: number }> {
+  const { etcd, keyPrefix, signal } = list;
+  const counting = { key: startOf(list), rangeEnd: prefixEnd(keyPrefix), countOnly: true };
+  const [{ count }, inUse] = await Promise.all([
+    etcd.range(counting, { signal }),
+    readSizeInUse(list),
+  ]);
+  if (count <= MAX_UNASKED_KEYS) return { keys: Number(count), bytes: 0, inUse };
+
+  return {
+    ...(await sizeWithin(inUse, list, { firstPage: 1, maxBytes: MAX_SAMPLE_BYTES })),
+    inUse,
+  };
+}
+
+async function readSizeInUse({ etcd, signal }: StoredRange): Promise<number> {
   const status = await etcd.status(etcd.currentEndpoint, { signal }).catch(undefinedIfDenied);
 
   // kine reports no size in use.
-  const inUse = Number(status?.dbSizeInUseBytes ?? 0) || Infinity;
-  if (inUse > Math.min(MAX_LIGHT_BYTES, etcd.byteBudget)) return storedListSize(list);
-
-  const { keys, bytes } = await storedListSize(list, FIRST_KEYS);
-  return { keys, bytes: Math.min(bytes, inUse) };
+  return Number(status?.dbSizeInUseBytes ?? 0) || Infinity;
 }
 
-const FIRST_OBJECTS = 10;
+async function sizeWithin(
+  inUse: number,
+  list: StoredRange,
+  bounds?: Partial<SampleShape>,
+): Promise<ListSize> {
+  const isLight = inUse <= Math.min(MAX_LIGHT_BYTES, list.etcd.byteBudget);
+  const { keys, bytes } = await storedListSize(list, {
+    ...(isLight ? FIRST_KEYS : SPREAD),
+    ...bounds,
+  });
+  return { keys, bytes: isLight ? Math.min(bytes, inUse) : bytes };
+}
+
+/** Of a server that does not count, we read this many objects. A list that ends there needs no count. */
+const UNCOUNTED_OBJECTS = 10;
 const SERVED_PLACES = { places: 4, reads: 8 };
 /** In a continue token, it asks for the latest revision. */
 const LATEST_REVISION = -1n;
@@ -74,7 +111,7 @@ export interface ServedSize extends ListSize {
 }
 
 /**
- * Samples a list without selectors through an API server: its first objects, and single ones from
+ * Samples a list without selectors through an API server: its first object, and single ones from
  * other places. Of Secrets, `store` reads only one. Throws what the first request fails with.
  */
 export async function servedListSize(
@@ -87,10 +124,15 @@ export async function servedListSize(
     return store.getList(withLimit(nextOptions(options, token), limit));
   };
 
-  const page = await readFrom(decodeIfValid(continueToken, keyPrefix)?.key, FIRST_OBJECTS);
+  const start = decodeIfValid(continueToken, keyPrefix)?.key;
+  let page = await readFrom(start, 1);
+  if (!hasCount(page)) page = await readFrom(start, UNCOUNTED_OBJECTS);
+
   const keys = page.items.length + Number(page.remainingItemCount ?? 0);
   const sizes = page.items.map(({ size }, rank): SizeAt => ({ rank, bytes: size }));
   const findNext: Ranker = async (key) => {
+    if (sum(sizes.map(({ bytes }) => bytes)) >= MAX_SAMPLE_BYTES) return undefined;
+
     const { items, remainingItemCount } = await readFrom(asCleanPath(key), 1);
     const [item] = items;
     if (item === undefined) return undefined;
@@ -101,15 +143,17 @@ export async function servedListSize(
   };
 
   const first = page.items[0]?.key;
-  const mayBeLarge = keys > MAX_LIGHT_OBJECTS && keys > sizes.length;
+  const mayBeLarge = keys > MAX_UNASKED_KEYS && keys > sizes.length;
   if (first && mayBeLarge && target.name !== 'secrets') {
     const range = { first, end: prefixEnd(keyPrefix), total: keys };
     await findSplitKeys({ ...range, ...SERVED_PLACES }, findNext).catch(ignoreRefusedToken);
   }
 
-  const isCounted = page.continueToken === '' || page.remainingItemCount !== null;
-  return { keys, bytes: Math.round(totalBytes(sizes, keys)), isCounted };
+  return { keys, bytes: Math.round(totalBytes(sizes, keys)), isCounted: hasCount(page) };
 }
+
+const hasCount = ({ continueToken, remainingItemCount }: ListPage<StoredValue>): boolean =>
+  continueToken === '' || remainingItemCount !== null;
 
 /** A server refuses a token whose key ends in a slash or a dot, so this gives the next key that does not. */
 function asCleanPath(key: Uint8Array): Uint8Array {

@@ -260,6 +260,8 @@ export interface ListHooks<T> {
    * consumer slows the reads. Rows are provisional until the list resolves.
    */
   readonly onItems?: (items: readonly ListItem<T>[]) => void | Promise<void>;
+  /** Awaited before each request, so it can pause the list. To end the list, it rejects with `StoreError`. */
+  readonly beforeRequest?: (() => Promise<void>) | undefined;
   /** Called once when a stream was refused and pages take over. */
   readonly onFallback?: (reason: string) => void;
 }

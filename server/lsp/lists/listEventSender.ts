@@ -10,11 +10,11 @@ import { FailureError } from '#protocol/messages/errors';
 import type {
   ListColumns,
   ListEvent,
-  ListTotal,
   RequestDetails,
   RequestEntry,
   ListRow,
   NoticeLife,
+  RunRecord,
 } from '#protocol/model';
 import type { ServedPage } from '#protocol/costs/served';
 
@@ -90,15 +90,13 @@ export class ListEventSender {
     );
   }
 
-  totals(total: ListTotal): void {
-    const queued = this.queue.findLast((body) => body.kind === 'totals');
-    const earlier = queued && {
-      earlierPages: [
-        ...(queued.earlierPages ?? []),
-        { continue: queued.total.continue, returned: queued.total.returned },
-      ],
-    };
-    this.replace({ kind: 'totals', total, ...earlier }, (body) => body === queued);
+  /** Replaces earlier totals. */
+  totals(soFar: Pick<RunRecord, 'total' | 'snapshots'>): void {
+    this.replace({ kind: 'totals', ...soFar }, (body) => body.kind === 'totals');
+  }
+
+  question(text: string): void {
+    this.push({ kind: 'question', text });
   }
 
   columns(columns: ListColumns): void {

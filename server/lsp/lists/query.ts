@@ -4,7 +4,7 @@ import { plainMessage } from '#engine/notices/failureText';
 import { parseInt64, unescapeFieldValue } from '#engine/kube/selectors/index';
 import { namespaceForToken } from '#engine/lists/namespaceField';
 import { activeFilters, READ_MODES, withName, type ListRequest } from '#engine/lists/request';
-import type { ListParams, ListQuery } from '#protocol/model';
+import type { ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import type { OpenConnection } from '../connections/openConnection';
 import { badRequest } from '../failures';
@@ -25,11 +25,7 @@ export function toListRequest(query: ListQuery, toEnd = false): ListRequest {
 export const asksEachKind = (query: ListQuery, connection: OpenConnection | undefined): boolean =>
   connection?.id.kind === 'context' && isEveryKind(query);
 
-/** The query at the position of the next page. A token has its own revision. */
-export function pageQuery({ query, position }: Pick<ListParams, 'query' | 'position'>): ListQuery {
-  return position === undefined ? query : queryAtToken(query, position.continueToken);
-}
-
+/** The query at the position of a later page. A token has its own revision. */
 export function queryAtToken(query: ListQuery, continueToken: string): ListQuery {
   const namespace = namespaceForToken(query, continueToken) ?? query.namespace;
   return { ...query, namespace, continueToken, resourceVersion: '', resourceVersionMatch: '' };

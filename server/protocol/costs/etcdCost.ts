@@ -35,7 +35,7 @@ export function joinEtcdPages(lists?: readonly WorkedOut[]): EtcdPages | undefin
   };
 }
 
-/** Joins who served the pages of several lists. Only the last list can have several pages. */
+/** Joins who served the pages of several lists. The last entry of a list with several pages counts once. */
 export function joinPageServers(lists: readonly WorkedOut[]): PageServers {
   const servedBy = lists.flatMap((list) => list.servedBy ?? [null]);
   const isProbed = lists.some((list) => list.isProbed);

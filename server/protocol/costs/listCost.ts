@@ -1,6 +1,6 @@
 /** Separates what a list cost from our own reads: size samples, and streams that etcd refused. */
 import { describeOwnReads, type OwnReads } from '#common/text/ownReads';
-import type { ListDone, ListTotal, RequestEntry } from '../model';
+import type { HistoryEntry, ListTotal, RequestEntry } from '../model';
 import { isServed } from './served';
 
 export const isOwnRead = ({ sample, refused }: RequestEntry): boolean =>
@@ -8,9 +8,13 @@ export const isOwnRead = ({ sample, refused }: RequestEntry): boolean =>
 
 export const ownReadsIn = (total: ListTotal): OwnReads => (isServed(total) ? {} : total);
 
-/** How many unreadable objects a list skipped. */
-export const skippedIn = ({ unreadable, moreUnreadable = 0 }: ListDone): number =>
-  unreadable.length + moreUnreadable;
+/** The bytes of a run's replies, without samples. Undefined for an older entry of the history. */
+export function listBytes({
+  bytes,
+  total,
+}: Pick<HistoryEntry, 'bytes' | 'total'>): number | undefined {
+  return bytes === undefined ? undefined : bytes - (ownReadsIn(total).samples?.bytes ?? 0);
+}
 
 /** A list's requests and time without our own reads, which the fields of the totals include. */
 export function listCost(total: ListTotal): Pick<ListTotal, 'requests' | 'durationMs'> {

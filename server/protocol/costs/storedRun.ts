@@ -1,14 +1,55 @@
-/** Converts a stored run of an older release. */
-import type { HistoryEntry } from '../model';
+/** Stores a run's record, and opens a stored run of any release. */
+import * as v from 'valibot';
+import { listEnding } from '../messages/failure';
+import { HistoryEntry, type Extent, type RunRecord } from '../model';
 import { isKnown } from './costPlan';
 import { joinEtcdPages } from './etcdCost';
 import { measuredPlan } from './measuredPlan';
 import { olderServer } from './olderCost';
 
-/** Gives a run that 1.6.0 or earlier stored a plan, from the figures that it has. Call it when the run is loaded. */
-export function withPlan<Entry extends Pick<HistoryEntry, 'total' | 'etcdCost'>>(
-  entry: Entry,
-): Entry {
+/** A list may have a note for every page. Those about the whole run come last. */
+const MAX_STORED_NOTES = 20;
+
+/** What History keeps of a run. */
+export function toHistoryEntry(run: RunRecord): HistoryEntry {
+  // The schema drops the members that are never stored.
+  return v.parse(HistoryEntry, { ...run, notes: run.notes.slice(-MAX_STORED_NOTES) });
+}
+
+/** Opens a stored run, and fills in what its release did not store. It cannot go on, since it has no rows. */
+export function toRunRecord(entry: HistoryEntry): RunRecord {
+  const { continue: token, returned: rows } = entry.total;
+  return {
+    listId: '',
+    extent: extentOf(entry),
+    pagesRead: 1,
+    notes: [],
+    snapshots: [],
+    ...withPlan(entry),
+    tokens: token === '' ? [] : [{ token, rows }],
+    resume: null,
+    complete: null,
+    interrupted: [],
+    unreadable: [],
+  };
+}
+
+/** Guesses from its rows how far a run of 1.9.0 or earlier was read. */
+function extentOf({ query, follow, isContinued, failure, total }: HistoryEntry): Extent {
+  const ending = listEnding(failure);
+
+  // Only Stop makes a list that was to be read to its end a shorter one.
+  if (follow && ending !== 'stopped') return 'all';
+  if (ending === 'done' && total.continue === '') return isContinued ? 'all' : 1;
+
+  // A page that was interrupted does not count.
+  const limit = Number(query.limit);
+  const pages = limit > 0 ? total.returned / limit : 1;
+  return Math.max(1, ending === 'done' ? Math.ceil(pages) : Math.floor(pages));
+}
+
+/** Gives a run that 1.6.0 or earlier stored a plan, from the figures that it has. */
+function withPlan(entry: HistoryEntry): HistoryEntry {
   const { total, etcdCost } = entry;
   if (etcdCost === undefined || etcdCost.plan) return entry;
 

@@ -60,3 +60,10 @@ export type Failure = TypeOf<typeof Failure>;
 
 /** The button beside a failure that has `replacedSnapshot`. */
 export const REOPEN_SNAPSHOT = 'Open snapshot again';
+
+export type ListEnding = 'done' | 'stopped' | 'failed';
+
+export function listEnding(failure: Failure | null | undefined): ListEnding {
+  if (!failure) return 'done';
+  return failure.code === 'cancelled' ? 'stopped' : 'failed';
+}

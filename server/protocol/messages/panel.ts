@@ -113,9 +113,9 @@ export interface PanelRequests {
   measure: { params: WithHandle<ListQuery>; result: Measure };
   /** Reads from etcd only when the user selects Measure. */
   explain: { params: SentParams<'etcdList/explainList'>; result: ExplainedList };
-  /** If cancelled, returns the totals so far. */
+  /** If cancelled, returns the record so far. */
   list: { params: WithHandle<ListParams>; result: ListDone };
-  /** After a list through an API server has succeeded. */
+  /** The plan of a run that has succeeded. */
   etcdCost: { params: { readonly listId: string }; result: EtcdCost };
   /** Answers a batch of `listEvents`, so that a list never runs ahead of what the page can show. */
   taken: { params: Taken; result: null };
@@ -177,11 +177,11 @@ export interface PanelRequests {
   openCheaperGuide: { params: null; result: null };
   /** Opens the page that compares ways to read. */
   compare: { params: CompareParams; result: null };
-  /** Whether the user has agreed to large reads of this resource, so that none needs measuring. */
-  hasAgreed: { params: WithHandle<{ resource: string }>; result: boolean };
-  /** Asks the user before a read of everything, or before a watch cache is filled. */
+  /** Lets a list or a watch go on after its question. */
+  readOn: { params: { readonly id: string }; result: null };
+  /** Asks the user before a read of everything or of a run's rest, or before a watch cache is filled. */
   confirmUnlimited: {
-    params: WithHandle<{ text: string; resource: string; fillsCache?: boolean }>;
+    params: WithHandle<{ text: string; resource: string; fillsCache?: boolean; isRest?: boolean }>;
     result: { readonly yes: boolean };
   };
 }

@@ -1,7 +1,7 @@
 /** The panel's watch: one request keeps it open, and the page fetches its updates one by one. */
 import * as v from 'valibot';
 import { ListQuery, type ListRow } from '../model';
-import { record, text, type TypeOf } from './schema';
+import { flag, record, text, type TypeOf } from './schema';
 
 export const WatchId = record({ watchId: text(200) });
 export type WatchId = TypeOf<typeof WatchId>;
@@ -11,6 +11,8 @@ export const WatchParams = record({
   query: ListQuery,
   /** The rows have all changes up to this revision. With 0, the watch begins with a new list. */
   revision: v.pipe(text(), v.regex(/^\d{1,19}$/, 'must be a revision in digits')),
+  /** As for a list. It concerns only the list with which the watch begins. */
+  asks: v.exactOptional(flag),
 });
 export type WatchParams = TypeOf<typeof WatchParams>;
 
@@ -38,6 +40,8 @@ export interface WatchUpdate {
   readonly skipped: number;
   /** A warning that counts what a search could not read since the watch began. */
   readonly unsearched?: string | undefined;
+  /** The first list has paused. Answer with `etcdList/readOn`, or cancel the watch. */
+  readonly question?: string | undefined;
   /** The update was full, so more changes may be waiting. */
   readonly isBehind: boolean;
 }

@@ -43,12 +43,10 @@ export interface CheckResult {
   readonly problems: readonly QueryProblem[];
   readonly labelRequirements: number;
   readonly fieldRequirements: number;
-  /** Whether this may read everything: in one reply, as a stream, or to search a context. */
+  /** Whether this may read everything: in one reply, or as a stream. */
   readonly unlimited: boolean;
   /** Whether a watch cache would be filled first, which needs confirmation. */
   readonly fillsCache?: true;
-  /** A context would list each kind in turn, which cannot be measured first. */
-  readonly asksEachKind?: true;
 }
 
 /** The cursor in a selector input. */

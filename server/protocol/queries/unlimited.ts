@@ -1,5 +1,4 @@
 /** When to confirm a read of a whole list, and the text of the prompt. */
-import { appliedFilters } from '#common/text/listFilters';
 import { counted, mebibytes, roughBytes, thousands } from '#common/text/numbers';
 import type { ListQuery, Measure } from '../model';
 
@@ -7,15 +6,17 @@ import type { ListQuery, Measure } from '../model';
 export const MAX_LIGHT_BYTES = 20e6;
 /** So few objects are a light read even at etcd's limit of 1.5 MB each. */
 export const MAX_LIGHT_OBJECTS = Math.floor(MAX_LIGHT_BYTES / 1.5e6);
+/** The default limit reads this many keys unasked, so a list without a limit may too. */
+export const MAX_UNASKED_KEYS = 100;
 /** About the most data that Kubernetes accepts in a Secret. */
 export const MAX_SECRET_BYTES = 1e6;
 
 /** `tooHeavy` is over the budget: the engine refuses it, with its receipt and what can be done instead. */
 export type ListWeight = 'light' | 'heavy' | 'tooHeavy';
 
-export function weightOf({ bytes, budget }: Pick<Measure, 'bytes' | 'budget'>): ListWeight {
+export function weightOf({ keys, bytes, budget, mostBytes = bytes }: Measure): ListWeight {
   if (budget >= 0 && bytes > budget) return 'tooHeavy';
-  return bytes <= MAX_LIGHT_BYTES ? 'light' : 'heavy';
+  return Number(keys) <= MAX_UNASKED_KEYS || mostBytes <= MAX_LIGHT_BYTES ? 'light' : 'heavy';
 }
 
 const whereText = ({ namespace }: ListQuery): string =>
@@ -25,16 +26,16 @@ function unknownSizeText(query: ListQuery, { keys }: Measure): string {
   return `This may read ${thousands(keys)} ${query.resource.trim()}${whereText(query)}, of up to ${roughBytes(MAX_SECRET_BYTES)} each. We do not sample Secrets, so their size is unknown.`;
 }
 
-/** The confirmation text for a read without a limit, or for a search. */
+/** The confirmation text for a read without a limit. */
 export function readsAll(query: ListQuery, measure: Measure): string {
-  const { keys, bytes, streams, isFiltered, isServed, isSizeUnknown } = measure;
+  const { keys, bytes, streams, isFiltered, isSizeUnknown, mostBytes } = measure;
   if (isSizeUnknown) return unknownSizeText(query, measure);
 
-  const all = `all ${thousands(keys)} ${query.resource}${whereText(query)}`;
-  if (query.contains) {
-    return `${isServed ? 'An API server' : 'etcd'} cannot search, so this may download ${all}, about ${roughBytes(bytes)}.`;
+  if (mostBytes !== undefined) {
+    return `This reads all ${thousands(keys)} keys of ${query.resource} without a limit: up to ${roughBytes(mostBytes)}, which is etcd's size in use.`;
   }
 
+  const all = `all ${thousands(keys)} ${query.resource}${whereText(query)}`;
   const why =
     query.resourceVersion === '0' && Number(query.limit) > 0
       ? 'since resourceVersion=0 ignores the limit'
@@ -45,23 +46,6 @@ export function readsAll(query: ListQuery, measure: Measure): string {
 
   const how = streams ? 'as a stream' : 'in one reply';
   return `This reads ${all} ${how} of about ${roughBytes(bytes)}, ${why}.`;
-}
-
-/** The confirmation text for a search of every kind in all namespaces, on a context. */
-export const SEARCHES_CLUSTER =
-  'An API server cannot search, so this may download every object of the cluster. Of Secrets, it reads only the metadata.';
-
-/** The confirmation text for several pages. `isRest`: they follow those on the screen. */
-export function readsPages(query: ListQuery, measure: Measure, isRest: boolean): string {
-  const { keys, bytes, isFiltered, isServed, isSizeUnknown } = measure;
-  if (isSizeUnknown) return unknownSizeText(query, measure);
-
-  const pages = isRest ? 'The remaining pages' : "This list's pages";
-  const size = `${pages} read ${isFiltered ? 'up to' : 'about'} ${thousands(keys)} ${query.resource.trim()}, about ${roughBytes(bytes)}.`;
-
-  // Each page fetches again the keys that the one before fetched after it was full.
-  const mayReread = !isServed && appliedFilters(query).length > 0;
-  return mayReread ? `${size} It can be more, since a selector makes pages overlap.` : size;
 }
 
 /** The confirmation text for filling a watch cache. */

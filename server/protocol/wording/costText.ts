@@ -150,6 +150,9 @@ export function rowsCostText(total: ListTotal): string {
     ]);
   }
 
+  // `fetched` includes what our watch cache scanned, which etcd did not send.
+  if (total.servedBy) return `${rows} ${SERVED_BY[total.servedBy]}`;
+
   const requests = counted(listCost(total).requests, 'request');
   return `${rows} from ${counted(total.fetched, 'key')} in ${requests}`;
 }

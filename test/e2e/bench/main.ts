@@ -61,7 +61,7 @@ const openPanel: StartPanel<{ code: Workbench; panel: ListPanel }> = async (endp
   const panel = await ListPanel.open(code);
   await panel.connect('bench');
   // The question before a large read comes once, in the warm-up.
-  const agree = dialog(code).getByRole('button', { name: 'Read everything' });
+  const agree = dialog(code).getByRole('button', { name: /^Read (everything|the rest)$/ });
   agree.click({ timeout: 0 }).catch(() => undefined);
   return { code, panel };
 };

@@ -64,13 +64,13 @@ let openWindow: Workbench | undefined;
 /** Windows in which a test failed. It may have left anything open, so no suite reuses them. */
 const spoiled = new WeakSet<Workbench>();
 
-/** The panel keeps its query when it closes, so one suite's query would reach the next. */
+/** The panel keeps its query and its pin when it closes, so those of one suite would reach the next. */
 async function clearKeptQuery(workbench: Workbench): Promise<void> {
   const panel = await ListPanel.open(workbench);
   await panel.ask({ resource: 'pods', namespace: '', labels: '', limit: '100' });
   await until('the options to be cleared', () =>
     panel.frame.evaluate(() => {
-      const chip = document.querySelector<HTMLElement>('.chips .chip');
+      const chip = document.querySelector<HTMLElement>('.chips .chip, [aria-label=Unpin]');
       chip?.click();
       return chip === null;
     }),

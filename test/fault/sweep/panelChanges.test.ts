@@ -65,14 +65,18 @@ it('shows the rows of one revision, and reads little unasked', { timeout: 900_00
 
 const GROWN = 'run on jobs, fetch all, the jobs grow';
 const SEQUENCES = [
-  'run on jobs, fetch all, the jobs grow, run again?, repeat the last run?',
+  'run on jobs, fetch all, the jobs grow, run again?, repeat an earlier run?',
   'run, etcd is compacted, next page, continue at the latest revision, fetch all, watch, a Pod is added',
   'run on jobs, the jobs grow, etcd is compacted, fetch all, continue at the latest revision?',
   'run on jobs, the jobs grow, etcd is compacted, next page, stop continuing, fetch all?',
-  'run on jobs without a limit, the jobs grow, watch?',
+  'run on jobs without a limit, the jobs grow, watch',
   'run on jobs, fetch all, watch, watch, the jobs grow, etcd is compacted, watch?',
-  ...['filter by a label', 'run in larger pages', 'reload'].map((name) => `${GROWN}, ${name}?`),
-  'the jobs grow, run on jobs, next page, fetch all?, watch?, search in jobs?, run on jobs without a limit?',
+  ...['filter by a label', 'reload'].map((name) => `${GROWN}, ${name}?`),
+  // One request is never interrupted.
+  `${GROWN}, run in larger pages`,
+  // The count begins anew with each action, and only 8 MB are left.
+  'the jobs grow, run on jobs, fetch all?, fetch all, repeat the last run?, next page',
+  'the jobs grow, run on jobs, next page, watch?, search in jobs?, run on jobs without a limit?',
   `${GROWN}, agree from now on, run again?, run again, decline from now on, run, reload, run on jobs, fetch all?`,
   'run on jobs, watch, the jobs grow, etcd is compacted, a Pod is added',
   'run on jobs, etcd is compacted, next page, continue at the latest revision, the jobs grow, watch?',

@@ -43,16 +43,14 @@ async function readPages(client: Client, query: ListQuery, followFrom: number): 
   const runs: Run[] = [];
   for (let run: Run | undefined; run?.total?.continue !== ''; runs.push(run)) {
     const [listId, follow] = [`page-${runs.length}`, runs.length + 1 >= followFrom];
-    const continueToken = run?.total?.continue ?? '';
-    const position = run && { continueToken, listId: run.listId, rows: run.rowCount };
     const params = { listId, query, follow, confirmed: true, cells: true };
     const done = await client.request('etcdList/list', {
       ...params,
-      ...(position && { position }),
+      ...(run?.record && { more: { run: run.record } }),
     });
     expect(done.failure).toBeUndefined();
     const begun: Run = run
-      ? continuedRun(run, { listId, continueToken, follow, cause: 'nextPage' })
+      ? continuedRun(run, { listId, extent: follow ? 'all' : 1, cause: 'nextPage' })
       : freshRun(listId, query, follow);
     run = afterDone(afterEvents(begun, client.events.splice(0)), listId, done);
   }

@@ -170,8 +170,8 @@ it.each([
 });
 
 it.each([
-  [20, false],
-  [21, true],
+  [100, false],
+  [101, true],
 ])('the panel reads one of %i Secrets, and takes them for large: %s', async (small, isLarge) => {
   const secrets = { type: 'v1 Secret', small, large: 0 };
   const { shown, limits } = await read(secrets, connect, measure({ resource: 'secrets' }));

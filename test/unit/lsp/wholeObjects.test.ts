@@ -1,9 +1,9 @@
 /** The editor's two jobs that download whole objects from a context: a search, and a resource's report. */
+import { readsAll } from '#protocol/queries/unlimited';
 import { resolve } from 'node:path';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 import type { UsageRequest } from '#engine/sources/source';
-import { readsAll } from '#protocol/queries/unlimited';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { listOnAnySource, query, useServer } from '#test/processes/lspClient';
 
@@ -18,18 +18,13 @@ async function connect(failures: Record<string, number> = {}) {
   return client;
 }
 
-it('measures a search first, even with a limit, and asks even above the budget', async () => {
+it('measures only a search without a limit first, and asks even above the budget', async () => {
   const client = await connect();
   const search = query({ contains: 'cart', limit: '2' });
-  expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: true });
-  const plain = await client.request('etcdList/check', query({ limit: '2' }));
-  expect(plain.unlimited).toBe(false);
-
-  const measure = await client.request('etcdList/measure', search);
-  expect(measure.budget).toBe(-1);
-  expect(readsAll(search, measure)).toContain('may download all 30 pods');
-  const inOneReply = await client.request('etcdList/measure', { ...search, limit: '' });
-  expect(inOneReply.budget).toBe(-1);
+  expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: false });
+  const inOneReply = { ...search, limit: '' };
+  expect(await client.request('etcdList/check', inOneReply)).toMatchObject({ unlimited: true });
+  expect(await client.request('etcdList/measure', inOneReply)).toMatchObject({ budget: -1 });
 });
 
 it.each([

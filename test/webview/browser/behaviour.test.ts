@@ -150,7 +150,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.button('Fetch all pages').click();
     await says('207 rows · complete');
     await panel.page.locator('.grid:focus').waitFor();
-    expect(lists().map(({ follow, position }) => [follow, position?.continueToken])).toEqual([
+    expect(lists().map(({ follow }, index) => [follow, panel.host.tokens[index]])).toEqual([
       [false, undefined],
       [false, data.total().continue],
       [true, data.total().continue],
@@ -256,7 +256,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     };
     await panel.button('Continue at latest revision').click();
     await says(/Rows below were read at a later revision \(90117\)/);
-    expect(lists()[1]?.position?.continueToken).toBe(data.expired.continueToken);
+    expect(panel.host.tokens[1]).toBe(data.expired.continueToken);
     expect(await panel.page.locator('.row.later').count()).toBe(3);
     await expect
       .poll(() => panel.page.getByRole('status').first().textContent())

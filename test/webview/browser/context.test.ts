@@ -177,12 +177,12 @@ describe.skipIf(noBrowser)('the panel', () => {
       await footerSays(panel, '200 rows');
       panel.host.list = served.servedList(served.fromCache);
       await panel.pressInMore('Run with server counters');
-      await expect.poll(asked).toHaveLength(4);
+      await expect.poll(asked).toHaveLength(3);
       await footerSays(panel, '200 rows · more');
       await panel.button('Next page').click();
       await footerSays(panel, '300 rows');
       await panel.run();
-      await expect.poll(asked).toEqual([false, false, true, true, true, false]);
+      await expect.poll(asked).toEqual([false, false, true, true, false]);
     });
 
     it('names the caller of an audit log before the verdict', async () => {
@@ -292,7 +292,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await panel.button('Continue at latest revision').click();
       await footerSays(panel, '200 rows');
       expect(panel.host.called('list').at(-1)).toMatchObject({
-        position: { continueToken: data.expired.continueToken, rows: 100 },
+        more: { run: { failure: data.expired, total: { returned: 100 } }, atLatest: true },
       });
     });
 

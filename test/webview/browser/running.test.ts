@@ -214,38 +214,17 @@ describe.skipIf(noBrowser)('running a list', () => {
     });
   });
 
-  describe('Fetch all pages', () => {
-    /** The first page has 100 of these keys, of 2 kB each. */
-    const fetchAll = async (counted: number, yes: boolean) => {
-      await open((_, emit) => {
-        const request = { ...data.request(1, { bytes: 200_000 }), counted };
-        emit({ kind: 'request', request, done: true });
-        emit({ kind: 'rows', rows: data.rows(0, 1) });
-        return Promise.resolve(data.done({ total: data.total({ requests: 1, examined: 100 }) }));
-      });
-      panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes });
-      const sampled = { keys: String(counted), bytes: counted * 2000, budget: -1, streams: false };
-      panel.host.handlers.measure = () => Promise.resolve(sampled);
-      await panel.run();
-      await panel.button('Fetch all pages').click();
-      await panel.settled();
-      return panel.host.called('confirmUnlimited');
-    };
-
-    it.each([true, false])(
-      'asks by the size of the rest, and lists only on a yes: %s',
-      async (yes) => {
-        expect(await fetchAll(20_100, yes)).toMatchObject([
-          { text: 'The remaining pages read about 20,000 pods, about 40 MB.', resource: 'pods' },
-        ]);
-        expect(lists().map(({ follow }) => follow)).toEqual(yes ? [false, true] : [false]);
-      },
-    );
-
-    it('does not ask for a few megabytes', async () => {
-      expect(await fetchAll(2000, false)).toEqual([]);
-      expect(lists()).toHaveLength(2);
-    });
+  it('says that it lists again if a declined list has no token', async () => {
+    await open(data.asking);
+    panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes: false });
+    await panel.run();
+    await says('0 rows · stopped');
+    await panel.button('List again').waitFor();
+    panel.host.list = data.onePercent;
+    await panel.button('List all again').click();
+    await says('100 rows · more may follow');
+    expect(panel.host.tokens).toEqual([undefined, undefined]);
+    expect(lists().map(({ follow }) => follow)).toEqual([false, true]);
   });
 
   it('says in the footer why a list with a selector has no count of the rest', async () => {
@@ -278,7 +257,7 @@ describe.skipIf(noBrowser)('running a list', () => {
       await panel.button('Fetch all pages').click();
       await says('30 rows · complete');
       expect(await names()).toEqual(data.rows(0, 30).map(({ name }) => name));
-      expect(lists()[1]?.position?.continueToken).toBe('token-2');
+      expect(panel.host.tokens[1]).toBe('token-2');
     });
 
     it('goes on with Next page after Stop', async () => {
@@ -290,7 +269,10 @@ describe.skipIf(noBrowser)('running a list', () => {
       panel.host.list = rest;
       await panel.button('Next page').click();
       await says('30 rows · complete');
-      expect(lists()[1]).toMatchObject({ position: { continueToken: 'token-2' }, follow: false });
+      expect(lists()[1]).toMatchObject({
+        more: { run: { resume: { token: 'token-2' } } },
+        follow: false,
+      });
     });
 
     it('shows no cost when nothing was read', async () => {

@@ -18,7 +18,7 @@ const PAGES = 4;
 const tokenAfter = (page: number): string =>
   page < PAGES ? encodeTokenFields('meta.k8s.io/v1', 77n, `web/pod-${page}\0`) : '';
 
-/** A page has one row. A followed list sends one event for all its pages, as a fast server does. */
+/** A page has one row. */
 const paged: ListScript = ({ position, follow }, emit) => {
   const from = position?.rows ?? 0;
   const returned = follow ? PAGES - from : 1;
@@ -29,8 +29,9 @@ const paged: ListScript = ({ position, follow }, emit) => {
     remainingItemCount: PAGES - from - returned || null,
   });
   emit({ kind: 'rows', rows: data.rows(from, returned) });
-  const ends = tokens.map((token, index) => ({ continue: token, returned: index + 1 }));
-  if (follow) emit({ kind: 'totals', total, earlierPages: ends.slice(0, -1) });
+  for (const [index, token] of tokens.entries()) {
+    emit({ kind: 'totals', total: { ...total, continue: token, returned: index + 1 } });
+  }
   return Promise.resolve(data.done({ total }));
 };
 

@@ -153,7 +153,9 @@ describe.skipIf(noBrowser)('Watch', () => {
   it('stays off if the user declines to read the other pages', async () => {
     await list(10_000_000);
     panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes: false });
+    panel.host.list = data.asking;
     await toggle().click();
+    await panel.says('100 rows · stopped');
     await panel.settled();
     expect(panel.host.called('confirmUnlimited')).toHaveLength(1);
     expect(await toggle().isChecked()).toBe(false);
@@ -161,14 +163,13 @@ describe.skipIf(noBrowser)('Watch', () => {
   });
 
   it.each(['expired', 'expiredWithContinue'] as const)(
-    'asks about the size, and lists again if the other pages fail as %s',
+    'lists again if the other pages fail as %s',
     async (code) => {
       await list(10_000_000);
       const { host, page } = panel;
       const totals = page.getByRole('region', { name: 'Totals' });
       const before = await totals.innerText();
       host.list = data.failing({ ...data.expired, code });
-      host.handlers.hasAgreed = () => Promise.resolve(host.called('confirmUnlimited').length > 0);
       await page.locator('.name .head-button').click();
       await toggle().click();
       await page.locator('.failure, .watch-line.stale').waitFor();
@@ -191,7 +192,6 @@ describe.skipIf(noBrowser)('Watch', () => {
       await expect
         .poll(() => host.called('watch'))
         .toMatchObject([{ revision: '0' }, { revision: '90000' }]);
-      expect(host.called('confirmUnlimited')).toHaveLength(1);
       expect(host.called('list')).toHaveLength(2);
     },
   );

@@ -19,6 +19,7 @@ import type {
 import type { TokenFacts } from '#protocol/messages/token';
 import type { PanelStart, SourceChoice } from '#protocol/messages/panel';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
+import { listDone } from '#test/lists/scriptedRun';
 import type { ListScript } from './host';
 import { inCache, planOf } from './plans';
 
@@ -194,12 +195,8 @@ export function total(over: Partial<TotalEntry> = {}): TotalEntry {
   };
 }
 
-export const done = (over: Partial<ListDone> = {}): ListDone => ({
-  total: total(),
-  unreadable: [],
-  commands,
-  ...over,
-});
+export const done = (over: Partial<ListDone> = {}): ListDone =>
+  listDone({ total: total(), commands, ...over });
 
 /** Seven pages of 100 to 6,400 keys, each followed by its rows. */
 export function pageEvents(pages = 7): ListEvent['body'][] {
@@ -248,6 +245,17 @@ export const untilStopped: ListScript = async (_, emit, stopped) => {
     total: total({ ...part, continue: '', naiveRequests: 15, durationMs: 63 }),
     failure,
   });
+};
+
+export const question = 'Read 23 MB for 1,200 Pods so far. Read the rest?';
+
+/** Pauses before its first request, until Stop. */
+export const asking: ListScript = async (_, emit, stopped) => {
+  emit({ kind: 'question', text: question });
+  await stopped;
+  const nothing = { requests: 0, fetched: 0, examined: 0, evaluated: 0, returned: 0 };
+  const failure: Failure = { code: 'cancelled', sentence: 'The list was stopped.' };
+  return done({ total: total({ ...nothing, continue: '' }), failure });
 };
 
 export const expired: Failure = {

@@ -24,8 +24,7 @@ export function serveEveryKind(
 ): void {
   const kinds: KindsSearched = { searched: 2, gaps, computed: [], clusterScoped: 0 };
   host.start = data.start(onContext());
-  host.handlers.check = (query) =>
-    Promise.resolve({ ...data.check(query), unlimited: false, asksEachKind: true });
+  host.handlers.check = (query) => Promise.resolve({ ...data.check(query), unlimited: false });
   host.list = ({ query }, emit) => {
     const progress = (n: number) => page(n, { form: 'metadata', kinds: { done: n - 2, total: 7 } });
     emit({ kind: 'columns', columns: { resource: query.resource, headers: ['KIND'] } });

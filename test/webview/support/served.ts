@@ -78,7 +78,7 @@ export const servedTotal = (over: Partial<ServedTotal> = {}): ServedTotal => ({
 export function servedDone(over: Partial<ServedTotal> = {}): ListDone {
   const { kubectl, kubectlRaw, apiPath, etcdList, queryFile } = data.commands;
   const commands = { kubectl, kubectlRaw, apiPath, etcdList, queryFile };
-  return { total: servedTotal(over), unreadable: [], commands };
+  return data.done({ total: servedTotal(over), commands });
 }
 
 export const fromCache = {

@@ -69,7 +69,7 @@ function workedOutRange(run: Run): KeyRange | undefined {
     evaluated: etcd.evaluated,
     unused: reach - etcd.evaluated,
     unread: etcd.keys - reach,
-    matched: (wholeEtcdCost(run) ? run.total : run.before)?.returned ?? 0,
+    matched: wholeEtcdCost(run) ? (run.total?.returned ?? 0) : run.rowsBefore,
     refetched: Math.max(0, sum(pages.map(({ keys }) => keys)) - reach),
     steps,
   };
@@ -87,7 +87,7 @@ export function keyRangeOf(run: Run): KeyRange | undefined {
   if (reads.length === 0 || run.total?.servedBy !== undefined) return undefined;
 
   // Skipped keys are in none of the parts.
-  if (hasSkipped(run.total) || hasSkipped(run.before)) return undefined;
+  if (hasSkipped(run.total)) return undefined;
   if (run.past && !hasWholeReceipt(run, reads)) return undefined;
 
   const steps: number[] = [];

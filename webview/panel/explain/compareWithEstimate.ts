@@ -28,14 +28,14 @@ export function compareWithEstimate(
   const row = rowOf(estimate, run, run.total);
 
   // An older history entry has the bytes of the requests that it kept, and no sum.
-  const hasBytes = run.pastBytes !== null || run.requests.length === run.total.requests;
+  const hasBytes = run.recordedBytes !== null || run.requests.length === run.total.requests;
   const actual = actualCost(run.total, hasBytes ? progressOf(run).bytes : undefined);
   return row && { row, figures: compareWithReceipt(row, actual) };
 }
 
 /** Whether the run succeeded without Next page, after which the totals cover several lists. */
-export function isOneList({ phase, before, failure }: Run): boolean {
-  return phase === 'done' && before === null && failure === null;
+export function isOneList({ phase, isContinued, failure }: Run): boolean {
+  return phase === 'done' && !isContinued && failure === null;
 }
 
 /** The estimate's row for how the run was served: by the watch cache, in etcd's pages or as a stream. */

@@ -5,8 +5,7 @@ import { actualCost } from '#protocol/costs/compareWithReceipt';
 import type { CostRow, ListEstimate } from '#protocol/costs/estimate';
 import { COST_FIGURES } from '#protocol/wording/estimateNames';
 import { MAX_CHECKPOINTS, type GivenCost } from '#protocol/messages/explain';
-import type { ListQuery, Measure, TotalEntry } from '#protocol/model';
-import { keysLeft } from '../run/afterPage';
+import type { ListQuery, TotalEntry } from '#protocol/model';
 import { isOneList, rowOf } from './compareWithEstimate';
 import { completePages, progressOf, type Run } from '../run/run';
 import { listReads, requestsMade, selectorsOf } from '../run/runPages';
@@ -18,20 +17,9 @@ function keysInRange(run: Run, total: TotalEntry): number | undefined {
   if (count !== undefined) return count;
 
   // A past run that was resumed has examined some keys twice.
-  if (run.before !== null && total.examined !== total.returned) return undefined;
+  if (run.isContinued && total.examined !== total.returned) return undefined;
   if (total.continue === '') return total.examined;
   return total.remainingItemCount === null ? undefined : total.examined + total.remainingItemCount;
-}
-
-/** What the pages after the run's last one will read. Undefined if its source does not count them. */
-export function estimateRest(run: Run): Measure | undefined {
-  const keys = run.complete && keysLeft(run, run.complete);
-  const { fetched, returned, bytes } = progressOf(run);
-  const read = run.served ? returned : fetched;
-  if (!keys || read === 0) return undefined;
-
-  const size = { keys: String(keys), bytes: (keys * bytes) / read };
-  return { ...size, budget: -1, streams: false, isServed: run.served };
 }
 
 /** The matches up to the end of each page; undefined if the run does not show where its lists ended. */

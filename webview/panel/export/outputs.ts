@@ -168,8 +168,8 @@ export class Outputs {
     // Watched rows are newer than their list.
     const revision = watch.rows && format !== 'receipt' ? null : run.total?.resourceVersion;
 
-    // A file of rows has no place for the gaps. Only a list that came to its end reports them.
-    const isUnfinished = listsEveryKind(run) && run.phase !== 'done';
+    // A file of rows has no other place to say so. A watch has listed all rows.
+    const isUnfinished = run.phase !== 'done' && !watch.rows;
     const mark = isUnfinished || lacksKinds(run.total) ? 'incomplete.' : '';
     const suggestedName = fileName(resource, namespace, revision ?? null, mark + ending);
     void attempt(this.store, () =>

@@ -1,7 +1,7 @@
 /** Maps grid positions to rows, and to dividers between revisions. */
 import type { GridSort, ListRow } from '#protocol/model';
 import { arrange, compareOf, matchesFilter } from './arrange';
-import type { Snapshot } from '../run/run';
+import type { Run } from '../run/run';
 import type { WatchedRow } from '../watch/watchState';
 
 export type GridItem =
@@ -16,13 +16,13 @@ export type GridItem =
 
 interface Divider {
   readonly position: number;
-  readonly snapshot: Snapshot;
+  readonly snapshot: Run['snapshots'][number];
 }
 
 export class RowModel {
   readonly rows: ListRow[] = [];
   private order: Uint32Array | null = null;
-  private snapshots: readonly Snapshot[] = [];
+  private snapshots: Run['snapshots'] = [];
   private dividers: readonly Divider[] = [];
   /** Sorted rows mix the snapshots; a mark in the row then tells them apart. */
   private divided = true;
@@ -58,7 +58,7 @@ export class RowModel {
     return changed;
   }
 
-  setSnapshots(snapshots: readonly Snapshot[]): void {
+  setSnapshots(snapshots: Run['snapshots']): void {
     this.snapshots = snapshots;
     this.placeDividers();
   }

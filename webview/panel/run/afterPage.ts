@@ -16,7 +16,7 @@ import { listReads } from './runPages';
 
 /** The count of objects after `run.tokens[index]`, and then any paragraphs on its expiry. */
 export function afterPageTexts(run: Run, index: number): string[] {
-  const { complete: total, query, tokens, snapshots } = run;
+  const { complete: total, query, tokens, snapshots, pagesRead } = run;
   const rows = tokens[index]?.rows;
 
   // The pages of a later revision do not show what followed this token.
@@ -42,7 +42,6 @@ export function afterPageTexts(run: Run, index: number): string[] {
     return [`${count} is unknown until the last page is read.`, ...lifetime];
   }
 
-  const pagesRead = tokens.length + (total.continue === '' ? 1 : 0);
   const likely = pagesRead + Math.ceil(unread / Number(query.limit));
   const pages = { likely, text: counted(likely, 'page'), isMinimum: false };
   const since = query.continueToken === '' ? '' : " from the query's token on";
@@ -69,7 +68,7 @@ function countUnread({ query }: Run, total: ListTotal): number | null {
 }
 
 /** The keys after the run's last page; null if its requests do not show them. */
-export function keysLeft(run: Run, total: ListTotal): number | null {
+function keysLeft(run: Run, total: ListTotal): number | null {
   const keys = listReads(run)[0]?.counted;
   const isOneRange = total.servedBy === undefined && run.snapshots.length === 0;
   return keys !== undefined && isOneRange ? keys - total.examined : total.remainingItemCount;

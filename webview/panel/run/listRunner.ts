@@ -8,16 +8,17 @@ import {
   type WithHandle,
 } from '#protocol/messages/handle';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import type { HistoryEntry, ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
+import type {
+  Extent,
+  HistoryEntry,
+  ListDone,
+  ListEvent,
+  ListParams,
+  ListQuery,
+} from '#protocol/model';
 import type { CheckResult } from '#protocol/queries/check';
-import {
-  checkThenList,
-  type Clearance,
-  type PlannedRead,
-  type QuestionSteps,
-} from '#protocol/queries/checkThenList';
-import type { Extent, ListToRun, PanelList } from '#protocol/queries/panelList';
-import { estimateRest } from '../explain/estimateFromRun';
+import { checkThenList, type Clearance, type QuestionSteps } from '#protocol/queries/checkThenList';
+import type { ListToRun, PanelList } from '#protocol/queries/panelList';
 import { attempt, failureOfError, reportOtherConnection, send } from '../failures';
 import type { FocusTarget } from '../focusTarget';
 import type { KeptScreen } from '../panelState';
@@ -28,26 +29,21 @@ import { hidesRun } from '../state';
 import type { Store } from '../store';
 import { connectionChanged, whyNoRun } from '../texts';
 import type { Watcher } from '../watch/watcher';
-import {
-  canResume,
-  handleOfRun,
-  isCutOff,
-  isRunning,
-  type Continuation,
-  type Run,
-  type RunCause,
-} from './run';
+import { canResume, handleOfRun, isRunning, mustListAgain, type Run, type RunCause } from './run';
+import { askToReadOn } from './askToReadOn';
 import { lacksToken, listOfRun, runInBar } from './shownList';
 import { workOut } from './workOut';
 
 /** The first list of a run, or one that continues it. `extent` counts the pages from here on. */
-interface Start extends ListToRun, PlannedRead, Pick<Continuation, 'cause' | 'continueToken'> {
+interface Start extends ListToRun {
+  readonly cause: RunCause;
+  readonly more?: ListParams['more'];
   readonly serverCounters?: ListParams['serverCounters'];
   /** Takes the place of ending the trail. */
   readonly onBegin?: () => void;
 }
 
-const FRESH = { cause: 'fresh', continueToken: '' } as const;
+const FRESH = { cause: 'fresh' } as const;
 
 export class ListRunner {
   private listNumber = 0;
@@ -125,24 +121,18 @@ export class ListRunner {
     await this.checkThenList({ ...list, ...FRESH, serverCounters: true });
   }
 
-  private async continueList(
-    cause: RunCause,
-    extent: Extent,
-    continueToken: string,
-  ): Promise<void> {
+  /** Hands the run's record back to the language server, which reads on from there. */
+  private async continueList(cause: RunCause, extent: Extent): Promise<void> {
     const { run } = this.store.state;
-    if (!run || !this.requireConnection()) return;
+    if (!run?.record || !this.requireConnection()) return;
 
     const counters = isServed(run.total) && run.total.counts && { serverCounters: true };
-
-    // The last page counted only what follows its own token. That of a 410 reads a later revision.
-    const rest = continueToken === run.complete?.continue ? estimateRest(run) : undefined;
-    const read = { query: run.query, extent, isRest: true, rest };
-    await this.checkThenList({ ...read, cause, continueToken, ...counters });
+    const more = { run: run.record, atLatest: cause === 'laterSnapshot' };
+    await this.checkThenList({ query: run.query, extent, cause, more, ...counters });
   }
 
   /**
-   * Checks the query, counts and asks first if the list may be large, and runs it. A failed count
+   * Checks the query, counts and asks first if the list is one large read, and runs it. A failed count
    * is shown as a failed list.
    */
   private async checkThenList(start: Start): Promise<void> {
@@ -152,12 +142,8 @@ export class ListRunner {
     const isNewest = (): boolean => runs === this.runs;
     const isWanted = (): boolean => isNewest() && isStillOpen(handle, store.state.status);
     try {
-      const continueToken = start.continueToken || start.query.continueToken;
-      const question = this.question({ ...start.query, continueToken, handle }, isWanted);
-      const ended = await checkThenList(start, {
-        ...question,
-        // If the rest cannot be counted, its next page says why, and the rows stay.
-        ...(start.isRest && { measure: () => question.measure().catch(() => undefined) }),
+      const ended = await checkThenList(start.query, {
+        ...this.question({ ...start.query, handle }, isWanted),
         check: () => this.check(start, isNewest),
         list: (clearance) => this.list(start, clearance, handle),
       });
@@ -201,7 +187,6 @@ export class ListRunner {
     const { resource, handle } = query;
     return {
       isWanted,
-      hasAgreed: () => rpc.call('hasAgreed', { resource, handle }),
       measure: () => {
         store.dispatch({ type: 'counting', on: true });
         this.counting = new CancellationTokenSource();
@@ -212,7 +197,7 @@ export class ListRunner {
     };
   }
 
-  /** Asks before a watch begins by listing all of a run's objects again, if that is large. Rejects if the count fails. */
+  /** Asks before a watch begins by listing all of a run's objects again, if that is one large read. Rejects if the count fails. */
   async mayListAgain(run: Run, isWatched: () => boolean): Promise<boolean> {
     this.endCounting();
     const { runs } = this;
@@ -227,14 +212,11 @@ export class ListRunner {
       resourceVersionMatch: '',
     } as const;
     try {
-      const { end } = await checkThenList(
-        { query, extent: 'all' },
-        {
-          ...this.question({ ...query, handle: handleOfRun(run) }, isWanted),
-          check: () => this.rpc.call('check', query),
-          list: () => Promise.resolve(),
-        },
-      );
+      const { end } = await checkThenList(query, {
+        ...this.question({ ...query, handle: handleOfRun(run) }, isWanted),
+        check: () => this.rpc.call('check', query),
+        list: () => Promise.resolve(),
+      });
       return end === 'listed';
     } finally {
       if (runs === this.runs) this.endCounting();
@@ -242,7 +224,7 @@ export class ListRunner {
   }
 
   /** Stops the running list, and shows a new one as running. Returns its id. */
-  private begin({ query, extent, view, cause, continueToken, onBegin }: Start): string {
+  private begin({ query, extent, view, cause, onBegin }: Start): string {
     if (cause === 'fresh') {
       if (onBegin) onBegin();
       else this.trail.endUnlessAt(query);
@@ -252,33 +234,22 @@ export class ListRunner {
     this.stop();
     this.listing = new CancellationTokenSource();
     const listId = `${this.session}-${++this.listNumber}`;
-    const how = { follow: extent === 'all', cause, continueToken, ...(view && { view }) };
+    const how = { extent, cause, ...(view && { view }) };
     this.store.dispatch({ type: 'run', listId, at: Date.now(), query, ...how });
     return listId;
   }
 
   private async list(start: Start, clearance: Clearance, handle: ConnectionHandle): Promise<void> {
-    const before = this.store.state.run?.listId ?? '';
     const listId = this.begin(start);
-    const { runs } = this;
-    const { query, extent, continueToken, serverCounters } = start;
-    const rows = this.store.state.run?.rowsBefore ?? 0;
-    const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
+    const { query, extent, more, serverCounters } = start;
     try {
-      const how = { ...clearance, acknowledged: true, cells: true, serverCounters };
-      const params = { listId, query, position, follow: extent === 'all', handle, ...how };
+      const how = { ...clearance, acknowledged: true, cells: true, asks: true, serverCounters };
+      const pages = extent === 'all' || extent === 1 ? undefined : extent;
+      const params = { listId, query, more, follow: extent === 'all', pages, handle, ...how };
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
       const { run } = this.store.state;
       if (run?.listId !== listId) return;
-
-      // Stop may have come too late to end this page, but it ends the later ones.
-      const token = done.failure || runs !== this.runs ? '' : done.total.continue;
-      if (extent !== 'all' && extent > 1 && token !== '') {
-        const rest = { extent: extent - 1, cause: 'nextPage', continueToken: token } as const;
-        await this.list({ ...start, ...rest }, { confirmed: false, measured: false }, handle);
-        return;
-      }
 
       // No API server reports its requests to etcd, so they are worked out afterwards.
       if (run.isWorkingOut) void workOut(this.store, this.rpc, listId);
@@ -304,13 +275,22 @@ export class ListRunner {
     if (run?.phase === 'done' && this.trail.takeWatch(run.query)) void this.watcher.start();
   }
 
-  /** Acknowledges a batch. The server pauses a list when the page falls behind. */
+  /** Acknowledges a batch, and asks its question. The server pauses a list when the page falls behind. */
   taken(events: readonly ListEvent[]): void {
     const last = events.at(-1);
     if (!last) return;
 
     const { listId, seq } = last;
     this.rpc.call('taken', { listId, seq }).catch(() => undefined);
+    for (const { body } of events) if (body.kind === 'question') void this.ask(listId, body.text);
+  }
+
+  private async ask(listId: string, text: string): Promise<void> {
+    const { run } = this.store.state;
+    if (run?.listId !== listId || run.phase !== 'running') return;
+
+    const isAgreed = await askToReadOn(this.rpc, run, listId, text);
+    if (!isAgreed && this.store.state.run?.listId === listId) this.stop();
   }
 
   /** Abandons a run that is still being checked or counted. */
@@ -339,12 +319,9 @@ export class ListRunner {
 
   /** Continues a run after its last whole page. */
   private async readOn(run: Run, extent: Extent): Promise<void> {
-    const { phase, resume, total } = run;
-    if (resume?.token && canResume(run)) await this.continueList('resume', extent, resume.token);
-    else if (phase === 'done' && total?.continue) {
-      await this.continueList('nextPage', extent, total.continue);
-    } else if ((phase === 'stopped' || isCutOff(run)) && this.requireConnection()) {
-      // It has no token.
+    if (canResume(run)) await this.continueList('resume', extent);
+    else if (run.phase === 'done' && run.resume) await this.continueList('nextPage', extent);
+    else if (mustListAgain(run) && this.requireConnection()) {
       await this.checkThenList({ ...this.trail.listOf(run), extent, ...FRESH });
     }
   }
@@ -359,8 +336,9 @@ export class ListRunner {
   /** Continues with the token that a 410 offered. The new rows come from a later snapshot. */
   continueAtLatest(): void {
     const { run } = this.store.state;
-    const token = run?.failure?.continueToken;
-    if (run && token) void this.continueList('laterSnapshot', run.follow ? 'all' : 1, token);
+    if (run?.failure?.continueToken) {
+      void this.continueList('laterSnapshot', run.follow ? 'all' : 1);
+    }
   }
 
   /** Runs the list again from its first page, at the latest revision. */

@@ -1,28 +1,29 @@
-/** One run: a list and what was appended to it by Next page. */
+/** A run in the panel: its record from the language server, its rows, and what arrives while it is read. */
 import type { Arriving } from '#common/text/arrivingText';
 import { isEveryKind } from '#common/text/keyPrefix';
 import { sampleCost, type OwnReads } from '#common/text/ownReads';
 import type { ConnectionHandle } from '#protocol/messages/handle';
 import type { Failure } from '#protocol/messages/errors';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import { isOwnRead, ownReadsIn } from '#protocol/costs/listCost';
+import { isOwnRead, listBytes, ownReadsIn } from '#protocol/costs/listCost';
 import { isServed, kindsIn, type ServedPage } from '#protocol/costs/served';
 import { sameSource, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type {
+  Extent,
   HistoryEntry,
   KindNames,
   ListColumns,
   ListQuery,
   ListTotal,
-  PageEnd,
   QueryCommands,
   RequestDetails,
   RequestEntry,
   ListRow,
-  UnreadableEntry,
+  RunRecord,
 } from '#protocol/model';
-import { listEnding, type ListEnding } from '#protocol/queries/panelList';
+import { toRunRecord } from '#protocol/costs/storedRun';
+import { listEnding, type ListEnding } from '#protocol/messages/failure';
 import { isOn, type WatchState } from '../watch/watchState';
 
 export type Phase = 'running' | 'stopping' | ListEnding;
@@ -41,23 +42,21 @@ export interface RunRequest extends RequestEntry, RequestDetails, LiveState {}
 
 export interface RunPage extends ServedPage, LiveState {}
 
-/** Where rows of a later snapshot begin. */
-export interface Snapshot {
-  readonly at: number;
-  /** Null until its list has said its revision. */
-  readonly revision: string | null;
-  /** Revision of the rows before it; null where their list did not say it. */
-  readonly before: string | null;
-}
+type Recorded = Pick<
+  RunRecord,
+  | 'extent'
+  | 'pagesRead'
+  | 'snapshots'
+  | 'tokens'
+  | 'resume'
+  | 'complete'
+  | 'interrupted'
+  | 'unreadable'
+>;
 
-/** The end of a complete page, where a list can resume. */
-export interface Resume {
-  readonly token: string;
-  /** Rows of the run up to there. */
-  readonly rows: number;
-}
-
-export interface Run {
+export interface Run extends Recorded {
+  /** The last record, to store or to hand back for more pages. Null until the run first ends. */
+  readonly record: RunRecord | null;
   /** The id of the list that is running or ran last. */
   readonly listId: string;
   /** When its first list began, in milliseconds since 1970. */
@@ -89,34 +88,21 @@ export interface Run {
   /** What the language server worked out. That of the earlier pages stays until the new one is here, so that rows do not jump. */
   readonly etcdCost?: EtcdCost | undefined;
   readonly isWorkingOut?: boolean;
-  /** Added to a request's own number: requests of the lists before this one. */
+  /** The requests before the user last asked for more. */
   readonly requestOffset: number;
   /** Grows by appending; no chunk is ever changed. */
   readonly rowChunks: readonly (readonly ListRow[])[];
   readonly rowCount: number;
-  readonly snapshots: readonly Snapshot[];
-  /** Rows of the lists before this one. */
+  /** The rows before the user last asked for more. */
   readonly rowsBefore: number;
-  /** Sum of the lists before this one. */
-  readonly before: ListTotal | null;
-  /** Totals of all lists of the run; null until the first totals arrive. */
+  readonly isContinued: boolean;
+  /** Null until the first totals arrive. */
   readonly total: ListTotal | null;
-  /** Like `before` and `total`, without the pages that were interrupted. Null for a past run. */
-  readonly completeBefore: ListTotal | null;
-  readonly complete: ListTotal | null;
-  /** The numbers of the requests for interrupted pages. */
-  readonly interrupted: readonly number[];
-  /** Where the running or last list can resume; null before its first whole page. */
-  readonly resume: Resume | null;
-  /** The continue token of each page that had one, in order. A past run has only its last. */
-  readonly tokens: readonly Resume[];
   readonly notices: readonly string[];
   /** What the running list reads besides its objects. */
   readonly progressNote?: string | undefined;
   /** Says that the rows are of several revisions. */
-  readonly revisionsNote?: string;
-  /** The first of the skipped objects. A past run has only their number. */
-  readonly unreadable: readonly UnreadableEntry[];
+  readonly revisionsNote?: string | undefined;
   readonly skipped: number;
   readonly failure: Failure | null;
   readonly commands: QueryCommands | null;
@@ -129,8 +115,8 @@ export interface Run {
   /** A run of the history, or from before a reload: its rows were not kept. */
   readonly past: boolean;
   readonly sentBy?: HistoryEntry['sentBy'];
-  /** For a past run whose requests were not all kept: the list's bytes, without samples. */
-  readonly pastBytes: number | null;
+  /** The record's bytes, without samples. Null while the run is read, and for an older entry of the history. */
+  readonly recordedBytes: number | null;
 }
 
 export function freshRun(
@@ -141,6 +127,7 @@ export function freshRun(
   connectionNumber: number | null = null,
 ): Run {
   return {
+    record: null,
     listId,
     at: 0,
     connection,
@@ -149,6 +136,8 @@ export function freshRun(
     served: false,
     query,
     follow,
+    extent: follow ? 'all' : 1,
+    pagesRead: 0,
     phase: 'running',
     nextSeq: 0,
     lost: 0,
@@ -159,9 +148,8 @@ export function freshRun(
     rowCount: 0,
     snapshots: [],
     rowsBefore: 0,
-    before: null,
+    isContinued: false,
     total: null,
-    completeBefore: null,
     complete: null,
     interrupted: [],
     resume: null,
@@ -175,7 +163,37 @@ export function freshRun(
     kind: null,
     otherRoots: [],
     past: false,
-    pastBytes: null,
+    recordedBytes: null,
+  };
+}
+
+/** Shows a record. The run keeps its rows, all its requests, and the present name of its source. */
+export function withRecord(run: Run, record: RunRecord): Run {
+  const { at, total, extent, pagesRead, snapshots, tokens, resume, complete, interrupted } = record;
+  const { unreadable, revisionsNote, skipped = 0, isContinued = false, failure = null } = record;
+  const phase = listEnding(failure);
+  return {
+    ...run,
+    record,
+    at,
+    phase,
+    failure: phase === 'failed' ? failure : null,
+    served: isServed(total),
+    total,
+    extent,
+    isContinued,
+    pagesRead,
+    snapshots,
+    tokens,
+    resume,
+    complete,
+    interrupted,
+    unreadable,
+    skipped,
+    notices: record.notes,
+    revisionsNote,
+    kind: record.kind ?? run.kind,
+    recordedBytes: listBytes(record) ?? null,
   };
 }
 
@@ -201,60 +219,34 @@ export const arrivingIn = (run: Run): Arriving | undefined => requestsOf(run).at
 export const bytesSoFar = ({ bytes, arriving }: RunRequest | RunPage): number =>
   Math.max(bytes, arriving?.received ?? 0);
 
-/** A list that continues a run with the same query. */
+/** A request for more pages of a run. */
 export interface Continuation {
   readonly listId: string;
-  /** The token of the page to read; empty for a list that begins as its query says. */
-  readonly continueToken: string;
-  readonly follow: boolean;
+  /** The pages to read from here on. */
+  readonly extent: Extent;
   readonly cause: RunCause;
 }
 
-export function continuedRun(
-  before: Run,
-  { listId, continueToken, follow, cause }: Continuation,
-): Run {
-  const run = cause === 'resume' ? upToResume(before) : before;
-  const at = run.rowCount;
-  const revision = before.total?.resourceVersion ?? null;
-  const isLater = cause === 'laterSnapshot';
+/** Shows that a run goes on. It drops the rows of an interrupted page, which is read again. */
+export function continuedRun(before: Run, { listId, extent, cause }: Continuation): Run {
+  const run = before.record ? withRecord(before, before.record) : before;
+  const rows = cause === 'laterSnapshot' ? run.rowCount : (run.resume?.rows ?? 0);
   return {
     ...run,
     listId,
-    follow,
+    follow: extent === 'all',
+    extent: extent === 'all' ? extent : run.extent,
     cause,
     phase: 'running',
     nextSeq: 0,
     requestOffset: requestsOf(run).length,
-    rowsBefore: at,
-    before: run.total,
-    completeBefore: run.complete,
-    resume: { token: continueToken, rows: at },
+    rowChunks: firstRows(run.rowChunks, rows),
+    rowCount: rows,
+    rowsBefore: rows,
+    isContinued: true,
+    recordedBytes: null,
     failure: null,
     commands: null,
-    snapshots: isLater
-      ? [...run.snapshots, { at, revision: null, before: revision }]
-      : run.snapshots,
-  };
-}
-
-/**
- * Rewinds an interrupted run to where it resumes. Drops the rows of the incomplete page, which is read
- * again. Its cost still counts.
- */
-function upToResume(run: Run): Run {
-  const { resume, total } = run;
-  if (!resume) return run;
-
-  return {
-    ...run,
-    rowChunks: firstRows(run.rowChunks, resume.rows),
-    rowCount: resume.rows,
-    snapshots: run.snapshots
-      .filter(({ at }) => at <= resume.rows)
-      // This snapshot keeps no rows, and the next rows may be of another revision.
-      .map((each) => (each.at === resume.rows ? { ...each, revision: null } : each)),
-    total: total && { ...total, returned: resume.rows },
   };
 }
 
@@ -322,49 +314,19 @@ export function canResume(run: Run): boolean {
   return phase === 'stopped' || (phase === 'failed' && passing.has(failure?.code ?? ''));
 }
 
-function pastRequests(entry: HistoryEntry): Pick<Run, 'source' | 'served' | 'requests' | 'pages'> {
-  const { source = null, total, requests, pages = [] } = entry;
+/** Shows a stored run. */
+export function pastRun(entry: HistoryEntry): Run {
+  const record = toRunRecord(entry);
+  const { query, connection, source = null, follow = false, requests, pages = [] } = record;
   return {
+    ...withRecord(freshRun('', query, follow, connection), record),
     source,
-    served: isServed(total),
     requests: requests.map((request) => ({ ...request, ended: true })),
     pages: pages.map((page) => ({ ...page, ended: true })),
-  };
-}
-
-/** Rebuilds a run from its entry in the history. */
-export function pastRun(entry: HistoryEntry): Run {
-  const { bytes, total, failure = null } = entry;
-  const isStopped = failure?.code === 'cancelled';
-  return {
-    ...freshRun('', entry.query, entry.follow ?? false, entry.connection),
-    ...pastRequests(entry),
-    at: entry.at,
-    phase: listEnding(failure),
-    before: entry.isContinued ? total : null,
-    total,
-    etcdCost: entry.etcdCost,
-    tokens: withTokens({ tokens: [], rowsBefore: 0 }, [total]),
-    failure: isStopped ? null : failure,
-    kind: entry.kind ?? null,
-    skipped: entry.skipped ?? 0,
+    etcdCost: record.etcdCost,
     past: true,
-    sentBy: entry.sentBy,
-    pastBytes: bytes === undefined ? null : bytes - (ownReadsIn(total).samples?.bytes ?? 0),
+    sentBy: record.sentBy,
   };
-}
-
-/** The run's continue tokens, followed by those of the pages that just ended. */
-export function withTokens(
-  { tokens, rowsBefore }: Pick<Run, 'tokens' | 'rowsBefore'>,
-  ends: readonly PageEnd[],
-): Resume[] {
-  const added = ends.map((end) => ({ token: end.continue, rows: rowsBefore + end.returned }));
-  return [
-    ...tokens,
-    // The end of a followed list repeats the token of its last page.
-    ...added.filter(({ token }) => token !== '' && token !== tokens.at(-1)?.token),
-  ];
 }
 
 /** Whether the user can continue the run's list with Next page. */
@@ -383,6 +345,11 @@ export function isCutOff(run: Run): boolean {
   const hasHitLimit = kindsIn(run.total)?.gaps.some(({ why }) => why === 'limit') ?? false;
   return listsEveryKind(run) && !run.past && (run.phase === 'stopped' || hasHitLimit);
 }
+
+/** Whether the run can only go on by listing again, since it has no token. */
+export const mustListAgain = (run: Run): boolean =>
+  isCutOff(run) ||
+  (run.phase === 'stopped' && !run.past && !canResume(run) && run.complete?.continue !== '');
 
 export type RunningRun = Run & { readonly phase: 'running' | 'stopping' };
 
@@ -466,7 +433,7 @@ export function progressOf(run: Run): RunProgress {
     requests: listsEveryKind(run) ? (run.pages[0]?.n ?? 0) : requests.length,
     fetched,
     returned: run.past ? (run.total?.returned ?? 0) : run.rowCount,
-    bytes: run.pastBytes ?? size,
+    bytes: run.recordedBytes ?? size,
     durationMs,
   };
 }

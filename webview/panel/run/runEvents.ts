@@ -1,12 +1,9 @@
 /** How the events of a list, and its end, change the run. */
-import { addTotals } from '#protocol/costs/addTotals';
 import type { Failure } from '#protocol/messages/errors';
 import type { ListDone, ListEvent } from '#protocol/model';
-import { skippedIn } from '#protocol/costs/listCost';
-import { isServed } from '#protocol/costs/served';
-import { listEnding } from '#protocol/queries/panelList';
-import { isRunning, listsEveryKind, withTokens } from './run';
-import type { Run, RunPage, RunRequest, Snapshot } from './run';
+import { listEnding } from '#protocol/messages/failure';
+import { isRunning, listsEveryKind, withRecord } from './run';
+import type { Run, RunPage, RunRequest } from './run';
 import { hasYourServer } from './runPlan';
 
 type Draft = { -readonly [K in keyof Run]: Run[K] };
@@ -30,16 +27,10 @@ export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
     draft.nextSeq = seq + 1;
     if (body.kind === 'request') {
       const { request, details, done, arriving } = body;
-      requests.push({
-        ...request,
-        ...details,
-        n: request.n + run.requestOffset,
-        ended: done,
-        arriving,
-      });
+      requests.push({ ...request, ...details, ended: done, arriving });
     } else if (body.kind === 'page') {
       const { page, done, arriving } = body;
-      pages.push({ ...page, n: page.n + run.requestOffset, ended: done, arriving });
+      pages.push({ ...page, ended: done, arriving });
     } else take(draft, body);
   }
 
@@ -62,11 +53,10 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       draft.rowCount += body.rows.length;
       return;
     case 'totals':
-      draft.total = addTotals(draft.before, body.total, draft.query.limit);
-      draft.complete = addTotals(draft.completeBefore, body.total, draft.query.limit);
-      draft.tokens = withTokens(draft, [...(body.earlierPages ?? []), body.total]);
-      draft.resume = body.total.continue === '' ? null : (draft.tokens.at(-1) ?? null);
-      draft.snapshots = named(draft.snapshots, body.total.resourceVersion);
+      draft.total = body.total;
+      draft.snapshots = body.snapshots;
+      return;
+    case 'question':
       return;
     case 'columns':
       draft.columns = body.columns;
@@ -96,42 +86,22 @@ function withRequests<R extends { readonly n: number }>(
   return requests;
 }
 
-/** Ends the run with its list's final answer: the totals, the token and any failure. */
-export function afterDone(run: Run, listId: string, done: ListDone): Run {
-  if (listId !== run.listId) return run;
+/** Ends the run with its record. */
+export function afterDone(before: Run, listId: string, done: ListDone): Run {
+  if (listId !== before.listId) return before;
 
-  const served = isServed(done.total);
-  return {
-    ...ended(run, done.failure),
-    served,
-    isWorkingOut: !done.failure && !listsEveryKind(run) && (served || hasYourServer(run)),
-    total: addTotals(run.before, done.total, run.query.limit),
-    ...(!done.failure && { complete: addTotals(run.completeBefore, done.total, run.query.limit) }),
-    tokens: withTokens(run, [done.total]),
-    unreadable: [...run.unreadable, ...done.unreadable],
-    skipped: run.skipped + skippedIn(done),
-    commands: done.commands,
-    otherRoots: done.otherRoots ?? [],
-    snapshots: named(run.snapshots, done.total.resourceVersion),
-  };
-}
+  const { commands, otherRoots = [], damage: _, ...record } = done;
 
-/** Fills in the revision of rows that were continued at a later one, once the list has reported it. */
-function named(snapshots: readonly Snapshot[], revision: string | null): readonly Snapshot[] {
-  if (revision === null || snapshots.every((each) => each.revision !== null)) return snapshots;
-  return snapshots.map((each) => (each.revision === null ? { ...each, revision } : each));
+  // The phase still shows whether the user pressed Stop.
+  const run = ended({ ...withRecord(before, record), phase: before.phase }, record.failure);
+  const hasPlan = !listsEveryKind(run) && hasYourServer(run);
+  return { ...run, isWorkingOut: !record.failure && hasPlan, commands, otherRoots };
 }
 
 /** Ends the run when its list was refused, or its answer will never come. */
 export function afterRefusal(run: Run, listId: string, failure: Failure): Run {
   if (listId !== run.listId || !isRunning(run)) return run;
   return ended(run, failure);
-}
-
-/** The numbers of the requests that the run's last list sent after its last complete page. */
-function afterLastPage({ requests, requestOffset, complete, completeBefore }: Run): number[] {
-  const last = requestOffset + (complete?.requests ?? 0) - (completeBefore?.requests ?? 0);
-  return requests.map(({ n }) => n).filter((n) => n > last);
 }
 
 /** Ends the run, for whatever reason: no more replies will come. */
@@ -143,7 +113,6 @@ function ended(run: Run, failure: Failure | undefined): Run {
   return {
     ...run,
     phase: listEnding(failure),
-    interrupted: failure ? [...run.interrupted, ...afterLastPage(run)] : run.interrupted,
     failure: cancelled ? null : (failure ?? null),
     progressNote: undefined,
     ...(failure && { etcdCost: undefined, isWorkingOut: false }),

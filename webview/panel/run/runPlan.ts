@@ -70,12 +70,11 @@ function laneUntilWorkedOut(run: Run, state: CostPlan['state']): Lane {
 
 /** The plan by the run's totals. Until the list has ended, it adds up the requests. */
 function measuredSoFar(run: Run): CostPlan {
-  const { total, phase, tokens } = run;
+  const { total, phase, pagesRead: pages } = run;
   const state = phase === 'stopping' ? 'running' : phase;
   const common = { state, kind: kindOf(run), isDirect: isDirect(run) };
   const { requests, fetched, returned, bytes } = progressOf(run);
   if (total && !isRunning(run)) {
-    const pages = tokens.length + (total.continue === '' ? 1 : 0);
     return measuredPlan({ ...common, total, pages, bytes, form: run.pages[0]?.form });
   }
 

@@ -1,15 +1,13 @@
 /** What a reload keeps of a run: its query and figures, but no rows, keys or tokens. */
 import * as v from 'valibot';
-import { headAndTail } from '#protocol/messages/keptRequests';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import { withPlan } from '#protocol/costs/storedRun';
-import { ownReadsIn } from '#protocol/costs/listCost';
+import { toHistoryEntry } from '#protocol/costs/storedRun';
 import { HistoryEntry } from '#protocol/model';
 import { listOf, number, record, valueIfValid, type TypeOf } from '#protocol/messages/schema';
 import { PLAIN_VIEW, storedView } from '#protocol/queries/panelList';
 import { canPin } from './pinnedRun';
-import { pastRun, progressOf, wholeEtcdCost, type Run } from './run';
+import { pastRun, wholeEtcdCost, type Run } from './run';
 import { pagesOf } from './runPages';
 import { NOT_KEPT } from './shownList';
 
@@ -82,27 +80,23 @@ function savedCost({ plan, ...cost }: EtcdCost): EtcdCost {
 
 /** What to keep of a run across a reload. Undefined if it has not ended, has failed or is too large. */
 export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefined {
-  if (!canPin(run) || !run.total) return undefined;
+  if (!canPin(run) || !run.record) return undefined;
 
-  const { at, connection, source, query, follow, total, kind, skipped } = run;
+  const { connection, source, query } = run;
+  const { view: _view, failure: _failure, ...stored } = toHistoryEntry(run.record);
   const etcdCost = wholeEtcdCost(run);
   const view = storedView(shown);
   const entry: HistoryEntry = {
-    at,
+    ...stored,
     connection,
     query: { ...query, continueToken: query.continueToken && NOT_KEPT },
-    follow,
-    isContinued: run.before !== null,
-    requests: withoutNames(headAndTail(run.requests)),
-    pages: headAndTail(run.pages),
-    total: withoutNames(total),
-    bytes: progressOf(run).bytes + (ownReadsIn(total).samples?.bytes ?? 0),
+    requests: withoutNames(stored.requests),
+    total: withoutNames(stored.total),
+    // A note may name a key, or quote an error. That on revisions has only numbers.
+    notes: [],
     ...(etcdCost && { etcdCost: savedCost(etcdCost) }),
     ...(source && { source }),
     ...(view && { view }),
-    ...(run.sentBy !== undefined && { sentBy: run.sentBy }),
-    ...(kind && { kind }),
-    ...(skipped > 0 && { skipped }),
     ...(run.phase === 'stopped' && { failure: { code: 'cancelled', sentence: '' } }),
   };
   const { unit, pages } = pagesOf(run);
@@ -110,7 +104,7 @@ export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefi
 }
 
 export function restoredRun({ entry, chunks }: SavedRun): Run {
-  const run = pastRun(withPlan(entry));
+  const run = pastRun(entry);
   const requests = run.requests.map((request) =>
     chunks && request.operation === 'listStream' ? { ...request, chunkSizes: chunks } : request,
   );

@@ -21,7 +21,7 @@ export const lacksToken = ({ past, query }: Run): boolean =>
   past && query.continueToken === NOT_KEPT;
 
 export function listOfRun(run: Run, view: RowView = PLAIN_VIEW): PanelList {
-  return toPanelList({ ...run, view, isContinued: run.before !== null });
+  return toPanelList({ ...run, view });
 }
 
 /** The list on the screen, with the rows that a watch brought. */

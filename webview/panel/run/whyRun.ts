@@ -26,7 +26,7 @@ export const hasExactRate = (run: Run, { returned }: TotalEntry): boolean =>
 /** Whether the run went on with a continue token. */
 export function hasSeveralLists(run: Run, total: TotalEntry): boolean {
   const limit = Number(run.query.limit);
-  if (run.before !== null) return true;
+  if (run.isContinued) return true;
   if (!run.follow || !(limit > 0)) return false;
 
   // A list that got full before the last key is followed by another, even without a match.

@@ -1,37 +1,20 @@
 /** Turns the watch of the shown run on and off, and fetches its updates. */
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
-import { SERVER_FILTERS } from '#common/text/listFilters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { MAX_LIGHT_BYTES } from '#protocol/queries/unlimited';
 import { failureOfError } from '../failures';
-import { handleOfRun, progressOf, type Run } from '../run/run';
+import { askToReadOn } from '../run/askToReadOn';
+import { handleOfRun, type Run } from '../run/run';
 import type { Store } from '../store';
 import { afterUpdate, isOn, noWatch, type WatchState } from './watchState';
 
 interface WatchedLists {
   fetchAllPages(): Promise<void>;
-  /** False if the list is large, and the user declines it. */
+  /** False if the list is one large read, and the user declines it. */
   mayListAgain(run: Run, isWatched: () => boolean): Promise<boolean>;
 }
 
 /** A watch from this revision begins with a list of its own. */
 const LIST_FIRST = '0';
-/** An API server's watch cache keeps the changes of at least this long, and sends them one by one. */
-const RECENT_MS = 60_000;
-
-/**
- * Whether to measure a list again before its watch catches up. That reads all changes since the
- * rows were current, or the whole list if their revision has expired.
- */
-function mayHaveBecomeLarge(run: Run, currentAt = run.at): boolean {
-  const wasLarge = progressOf(run).bytes > MAX_LIGHT_BYTES;
-  if (wasLarge) return false;
-  if (!run.served) return true;
-
-  // A sample cannot tell how much of a resource a selector matches.
-  const hasSelector = SERVER_FILTERS.some(({ name }) => run.query[name]?.trim());
-  return !hasSelector && Date.now() - currentAt > RECENT_MS;
-}
 
 export class Watcher {
   private watching: CancellationTokenSource | undefined;
@@ -62,7 +45,8 @@ export class Watcher {
         this.store.dispatch({ type: 'watch', patch, run: before });
         if (await this.mayListAgain(before, isWanted)) await this.follow(before, token);
       } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
-        if (!(await this.mayBegin(run, isWanted))) return;
+        const listsFirst = this.startRevision(run) === LIST_FIRST;
+        if (listsFirst && !(await this.mayListAgain(run, isWanted))) return;
 
         this.change({ rows: watch.rows ?? run.rowChunks.flat() });
         await this.follow(run, token);
@@ -75,15 +59,6 @@ export class Watcher {
   stop(status: WatchState['status'] = { kind: 'off' }): void {
     this.watching?.cancel();
     if (isOn(this.store.state.watch)) this.change({ status, incoming: [] });
-  }
-
-  /** Asks if the watch of a complete run is likely to begin with a large read. */
-  private async mayBegin(run: Run, isWanted: () => boolean): Promise<boolean> {
-    if (this.startRevision(run) === LIST_FIRST) return this.mayListAgain(run, isWanted);
-    if (!mayHaveBecomeLarge(run, this.store.state.watch.currentAt)) return true;
-
-    // If the sample fails, the watch reports the reason itself, and keeps trying.
-    return this.mayListAgain(run, isWanted).catch(isWanted);
   }
 
   /** Turns the watch off if the user declines its list. */
@@ -105,11 +80,20 @@ export class Watcher {
   private async follow(run: Run, token: CancellationToken): Promise<void> {
     const watchId = crypto.randomUUID();
     const handle = handleOfRun(run);
-    const params = { watchId, query: run.query, revision: this.startRevision(run), handle };
-    await Promise.all([this.rpc.call('watch', params, token), this.fetchUpdates(watchId, token)]);
+    const params = {
+      watchId,
+      query: run.query,
+      revision: this.startRevision(run),
+      handle,
+      asks: true,
+    };
+    await Promise.all([
+      this.rpc.call('watch', params, token),
+      this.fetchUpdates(run, watchId, token),
+    ]);
   }
 
-  private async fetchUpdates(watchId: string, token: CancellationToken): Promise<void> {
+  private async fetchUpdates(run: Run, watchId: string, token: CancellationToken): Promise<void> {
     for (;;) {
       const update = await this.rpc.call('watchUpdate', { watchId });
       if (!update || token.isCancellationRequested) return;
@@ -117,10 +101,24 @@ export class Watcher {
       const { watch, status } = this.store.state;
 
       // In an outage, a quiet watch does not prove that the rows are current.
-      if (update.steps.length === 0 && status.state === 'connected' && status.unreachable) continue;
+      const isCutOff = status.state === 'connected' && status.unreachable;
+      const { question, ...changes } = update;
+      if (update.steps.length > 0 || !isCutOff) {
+        this.change(afterUpdate(watch, changes, Date.now()));
+      }
 
-      this.change(afterUpdate(watch, update, Date.now()));
+      if (question !== undefined) await this.ask(run, watchId, question, token);
     }
+  }
+
+  private async ask(
+    run: Run,
+    watchId: string,
+    text: string,
+    token: CancellationToken,
+  ): Promise<void> {
+    const isAgreed = await askToReadOn(this.rpc, run, watchId, text);
+    if (!isAgreed && !token.isCancellationRequested) this.stop();
   }
 
   private change(patch: Partial<WatchState>): void {

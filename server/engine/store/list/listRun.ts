@@ -111,11 +111,21 @@ export function acceptList<T>(
   const encodeToken = tokenEncoder(options);
   const errors = itemErrors(unreadablePolicy(config.gates, options), groupResource);
   const { predicate } = options;
+  const { beforeRequest } = hooks;
   const shared = { groupResource, metrics, clock, signal: hooks.signal };
   return {
     options,
     hooks,
-    read: { ...shared, etcd, keyPrefix, keysOnly, resourceKey, receipt, encodeToken },
+    read: {
+      ...shared,
+      etcd,
+      keyPrefix,
+      keysOnly,
+      resourceKey,
+      receipt,
+      encodeToken,
+      beforeRequest,
+    },
     append: {
       ...shared,
       decoder,

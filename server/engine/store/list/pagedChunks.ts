@@ -52,6 +52,7 @@ export async function* pagedChunks(
   // Keys in earlier, shrunken pages. The API server's single page would count them.
   let keysBefore = 0n;
   for (;;) {
+    await context.beforeRequest?.();
     let page: RecordedReply;
     try {
       page = await readPage(context, range, recursive);

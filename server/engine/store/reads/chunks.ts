@@ -3,7 +3,7 @@ import type { Clock } from '#common/time/clock';
 import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
 import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { encodeContinue } from '../tokens/continueToken';
-import type { GroupResource } from '../interfaces';
+import type { GroupResource, ListHooks } from '../interfaces';
 import type { OpenRequest, ReceiptBuilder } from '../receipt/receipt';
 
 /** One batch of keys: a page of a paged list or a message of a stream. */
@@ -33,6 +33,7 @@ export interface ReadContext {
   readonly receipt: ReceiptBuilder;
   readonly clock: Clock;
   readonly signal: AbortSignal | undefined;
+  readonly beforeRequest?: ListHooks<unknown>['beforeRequest'];
 }
 
 export interface ReadRange {

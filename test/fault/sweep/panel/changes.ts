@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import type { MvccStore } from '#engine/sources/demo/mvcc';
 import type { ListQuery, ListRow } from '#protocol/model';
+import { MAX_LIGHT_BYTES } from '#protocol/queries/unlimited';
 import { object } from '#test/objects/kubeObjects';
 import { cheaperRun } from '../../../../webview/panel/explain/cheaperRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
@@ -11,14 +12,17 @@ import { WatchSwitch } from '../../../../webview/panel/views/watch/watch';
 import { isOn } from '../../../../webview/panel/watch/watchState';
 import { compact, put, remove } from '../etcdCluster';
 import { pause, type Editor } from './editor';
+import { expectOneRecord } from './oneRecord';
 import { labelFilter, stopped } from './promises';
 
 /** Longer than a watch waits before it lists again. */
 const SETTLE_MS = 5000;
 const LARGE_PODS = 56;
 const LARGE_TEXT = 'x'.repeat(500_000);
-/** More than a sample and a page, and less than all large Pods. */
-const MAX_UNASKED_BYTES = 27_000_000;
+/** With these, there are more jobs than a list without a limit reads unasked. */
+const LATE_SMALL_PODS = 45;
+/** The proxy also counts the frames around the replies, and our small reads before a list. */
+const OVERHEAD_BYTES = 200_000;
 
 export const settle = (): Promise<void> => pause(SETTLE_MS);
 
@@ -55,6 +59,7 @@ export class Pods {
   /** The large Pods follow the small ones. */
   grow(): void {
     for (let i = 0; i < LARGE_PODS; i++) this.put('jobs', `job-${20 + i}`, LARGE_TEXT);
+    for (let i = 0; i < LATE_SMALL_PODS; i++) this.put('jobs', `job-${900 + i}`);
   }
 
   compact(): void {
@@ -108,18 +113,23 @@ export async function makeMove(move: Move, editor: Editor, pods: Pods): Promise<
 
   const questions = editor.questions.slice(questionsBefore);
 
-  // One page is the user's own request, even if it has all large Pods.
-  const { run } = editor.state;
-  const isOneLongPage = run !== null && !run.follow && Number(run.query.limit) > LARGE_PODS;
   if (move.isChange) expect(questions, 'a running watch never asks').toEqual([]);
-  else if (!editor.hasAgreed && !isOneLongPage) {
-    expect(sent!.bytes - bytesBefore, 'bytes read without consent').toBeLessThan(MAX_UNASKED_BYTES);
+  else if (!editor.hasAgreed) {
+    const unasked = sent!.beforeLastPage - bytesBefore;
+    expect(unasked, 'bytes before a request without consent').toBeLessThan(
+      MAX_LIGHT_BYTES + OVERHEAD_BYTES,
+    );
+  }
+
+  if (questions.some((text) => text.endsWith('Read the rest?'))) {
+    expect(sent!.bytes - bytesBefore, 'bytes before a question').toBeGreaterThan(MAX_LIGHT_BYTES);
   }
 
   expect(questions.length, 'questions about one read').toBeLessThanOrEqual(1);
   if (!pods.hasLarge) expect(questions, 'questions about small Pods').toEqual([]);
   expect(editor.state.counting, 'still counting').toBe(false);
   checkRows(editor, pods);
+  expectOneRecord(editor);
 }
 
 function checkRows({ state: { run, watch } }: Editor, pods: Pods): void {
@@ -145,7 +155,9 @@ function checkRows({ state: { run, watch } }: Editor, pods: Pods): void {
   if (run.snapshots.length > 0) return;
 
   const all = pods.matching(run.query, BigInt(run.total!.resourceVersion!));
-  expect(rows).toEqual(run.total!.continue === '' ? all : all.slice(0, rows.length));
+  expect(rows).toEqual(
+    run.phase === 'done' && run.total!.continue === '' ? all : all.slice(0, rows.length),
+  );
 }
 
 const list = (query: Partial<ListQuery>, weight = 1): Move => ({
@@ -187,7 +199,7 @@ export const CHANGING_MOVES: Readonly<Record<string, Move>> = {
   search: list({ namespace: 'mail', limit: '3', contains: 'web-' }),
   'run on jobs': list({ namespace: 'jobs', limit: '2' }, 3),
   'run on jobs without a limit': list({ namespace: 'jobs', limit: '' }),
-  'search in jobs': list({ namespace: 'jobs', limit: '2', contains: 'job-7' }),
+  'search in jobs': list({ namespace: 'jobs', limit: '2', contains: 'job-94' }),
   'next page': { weight: 4, isOffered: hasMore, act: (it) => it.controller.lists.nextPage() },
   'fetch all': {
     weight: 5,

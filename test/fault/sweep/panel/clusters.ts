@@ -26,8 +26,8 @@ export interface Cluster {
   readonly flags: readonly string[];
   /** The replies that an API server has not ended. */
   readonly open?: ReadonlySet<ServerResponse>;
-  /** What an etcd has sent so far. */
-  readonly sent?: { readonly bytes: number };
+  /** What an etcd has sent so far, and had sent when it was last asked for a later page of the jobs. */
+  readonly sent?: { readonly bytes: number; readonly beforeLastPage: number };
 }
 
 export type Clusters = Readonly<Record<ClusterName, Cluster>>;
@@ -102,11 +102,14 @@ export async function startClusters(): Promise<Omit<Clusters, 'etcd'>> {
 
 /** The sweep's etcd, behind a proxy that delays its replies. The source's id is its endpoint. */
 export async function delayEtcd(endpoint: string): Promise<Cluster> {
-  const sent = { bytes: 0 };
+  const sent = { bytes: 0, beforeLastPage: 0 };
   const proxy = createServer({ noDelay: true }, (front: Socket) => {
     const back = connect(Number(endpoint.split(':')[1]), '127.0.0.1').setNoDelay();
     front.pipe(back).on('data', (bytes: Buffer) => setTimeout(() => front.write(bytes), REPLY_MS));
     back.on('data', (bytes: Buffer) => (sent.bytes += bytes.length));
+    front.on('data', (bytes: Buffer) => {
+      if (bytes.includes('/pods/jobs/job-')) sent.beforeLastPage = sent.bytes;
+    });
     front.on('error', () => undefined).on('close', () => back.destroy());
     back.on('error', () => undefined).on('close', () => front.destroy());
   });

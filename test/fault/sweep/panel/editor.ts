@@ -167,7 +167,6 @@ export class Editor {
     const workbench: Partial<Workbench> = {
       copy: (text, what) => Promise.resolve(void this.copied.set(what, text)),
       compare: (params) => Promise.resolve(void this.compared.push(params)),
-      hasAgreed: () => this.hasAgreed,
       confirm: async ({ text }) => {
         if (this.hasAgreed) return true;
 

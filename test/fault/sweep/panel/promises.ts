@@ -12,6 +12,7 @@ import { Pinned } from '../../../../webview/panel/views/run/pinned';
 import { RunOf } from '../../../../webview/panel/views/run/runOf';
 import type { ClusterName } from './clusters';
 import { pause, TICK_MS, type Editor } from './editor';
+import { expectOneRecord } from './oneRecord';
 
 const SETTLE_MS = 100 * TICK_MS;
 
@@ -82,6 +83,7 @@ async function expectPages(editor: Editor, pages: number): Promise<void> {
 export async function checkScreen(visit: Visit): Promise<void> {
   const { editor } = visit;
   const { run, pinned, history } = editor.state;
+  expectOneRecord(editor);
   if (!run || !hasRun(editor)) return;
   expect(isRunning(run)).toBe(false);
 
@@ -109,8 +111,10 @@ export async function checkScreen(visit: Visit): Promise<void> {
     expect(textOf(Pinned(editor))).toContain(`· ${pinned.run.connection}`);
   }
 
-  // A run begins a few ticks before the extension sees it.
-  const entry = history.find(({ at }) => at >= run.at && at < run.at + 3 * TICK_MS);
+  // A list that was stopped on its way has its cost like any other.
+  if (isComplete(editor) && !run.query.contains) expect(run.etcdCost?.plan, 'the plan').toBeDefined();
+
+  const entry = history.find(({ at }) => at === run.at);
   if (run.phase === 'done') expect(entry?.total.returned, 'rows in History').toBe(rows.length);
   if (entry) visit.views.set(entry.at, screenOf(editor).view);
 }

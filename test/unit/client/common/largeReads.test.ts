@@ -10,7 +10,7 @@ it('asks once for each connection and resource, and again after a no', async () 
   const reads = new LargeReads();
   const ask = async (resource: string, answer?: string) => {
     window.showWarningMessage.mockReset().mockResolvedValue(answer);
-    const isAgreed = await reads.confirm('Read 52 MB?', resource, open);
+    const isAgreed = await reads.confirm({ text: 'Read 52 MB?', resource, handle: open });
     return { isAgreed, prompts: window.showWarningMessage.mock.calls.length };
   };
   expect(await ask('pods')).toEqual({ isAgreed: false, prompts: 1 });
@@ -21,12 +21,20 @@ it('asks once for each connection and resource, and again after a no', async () 
   expect(await ask('pods')).toEqual({ isAgreed: false, prompts: 1 });
 });
 
+it('remembers a yes to the rest of a run as well', async () => {
+  const reads = new LargeReads();
+  const read = { text: 'Read the rest?', resource: 'pods', handle };
+  window.showWarningMessage.mockResolvedValueOnce('Read the rest');
+  expect(await reads.confirm({ ...read, isRest: true })).toBe(true);
+  expect(await reads.confirm(read)).toBe(true);
+});
+
 it('calls afterDialog only when it has shown a dialog', async () => {
   const reads = new LargeReads();
   const afterDialog = vi.fn();
   for (const answer of [undefined, 'Read everything', 'not asked']) {
     window.showWarningMessage.mockResolvedValue(answer);
-    await reads.confirm('Read 52 MB?', 'pods', handle, afterDialog);
+    await reads.confirm({ text: 'Read 52 MB?', resource: 'pods', handle }, afterDialog);
   }
   expect(afterDialog).toHaveBeenCalledTimes(2);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { runTexts, runTooltip } from '#client/explorer/runText';
 import type { HistoryEntry } from '#protocol/model';
-import { listEnding } from '#protocol/queries/panelList';
+import { listEnding } from '#protocol/messages/failure';
 import { query, total } from '../support';
 
 const at = new Date(2026, 0, 2, 18, 31).getTime();

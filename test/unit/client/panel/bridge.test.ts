@@ -3,10 +3,11 @@ import { Emitter } from '#client/common/emitter';
 import { Bridge } from '#client/panel/bridge';
 import type { Message } from '#protocol/messages/panelRpc';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import type { HistoryEntry, ListEvent, RequestEntry, ListRow } from '#protocol/model';
+import type { HistoryEntry, ListEvent, ListParams, RequestEntry, ListRow } from '#protocol/model';
 import { FailureError } from '#protocol/messages/errors';
 import { listOfEntry } from '#protocol/queries/panelList';
 import { connected, FakeServer, query, total, type FakeSource, handle } from '../support';
+import { done } from '../queries/support';
 import { openPage, setup, surroundings, untilCancelled } from './setup';
 
 const list = (listId: string) => ({ handle, listId, query, follow: false, confirmed: false });
@@ -91,10 +92,7 @@ describe('Bridge', () => {
 
   it('sends a query to the page, and reports each end of that list only', async () => {
     const failure = { code: 'etcd', sentence: 'Gone.' } as const;
-    const ends: unknown[] = [
-      { total, unreadable: [] },
-      { total, unreadable: [], failure },
-    ];
+    const ends: unknown[] = [done(), done({ failure })];
     const server = new FakeServer({
       'etcdList/list': () => ends.shift() ?? Promise.reject(new FailureError(failure)),
     });
@@ -107,12 +105,11 @@ describe('Bridge', () => {
     await ask('list', list('b'));
     await expect(ask('list', list('c'))).rejects.toMatchObject({ data: failure });
     expect(onEnd.mock.calls).toEqual([[{ total }], [{ total, failure }], [{ failure }]]);
-    ends.push({ total, unreadable: [] }, { total, unreadable: [] }, { total, unreadable: [] });
+    ends.push(done(), done(), done());
     await ask('list', { ...list('d'), follow: true });
     await ask('list', { ...list('e'), query: { ...query, continueToken: 'eyJ2' } });
-    const position = { continueToken: 'eyJ2', listId: 'a', rows: 1 };
-    await ask('list', { ...list('f'), position });
-    ends.push({ total, unreadable: [] });
+    await ask('list', { ...list('f'), more: { run: done() } });
+    ends.push(done());
     await ask('list', { ...list('g'), handle: { ...handle, number: 2 } });
     expect(onEnd).toHaveBeenCalledTimes(3);
   });
@@ -120,7 +117,7 @@ describe('Bridge', () => {
   it('reports the worked-out cost of the given query only', async () => {
     const etcdCost = { lists: [], isMetricsForbidden: true };
     const server = new FakeServer({
-      'etcdList/list': () => ({ total, unreadable: [] }),
+      'etcdList/list': () => done(),
       'etcdList/etcdCost': () => etcdCost,
     });
     const { bridge, ask } = await setup(server);
@@ -133,7 +130,7 @@ describe('Bridge', () => {
   });
 
   it('does not report a cost that arrives after the query was run again', async () => {
-    const server = new FakeServer({ 'etcdList/list': () => ({ total, unreadable: [] }) });
+    const server = new FakeServer({ 'etcdList/list': () => done() });
     const { bridge, ask } = await setup(server);
     server.answers['etcdList/etcdCost'] = async () => {
       await ask('list', list('b'));
@@ -195,7 +192,7 @@ describe('Bridge', () => {
         lsp.listEvents.fire([requestEvent('mine', 0), requestEvent('other', 0)]);
         lsp.listEvents.fire([requestEvent('other', 1)]);
         lsp.listEvents.fire([{ listId: 'mine', seq: 1, body: { kind: 'rows', rows: [] } }]);
-        return { total, unreadable: [], commands: {} };
+        return done({ query, requests: [request], tokens: [{ token: 'eyJ2', rows: 1 }] });
       },
     });
     const { lsp, status, ask, named, history } = await setup(server);
@@ -209,6 +206,8 @@ describe('Bridge', () => {
     ]);
     const [entry] = history.entries() as [HistoryEntry];
     expect(entry).toMatchObject({ connection: 'prod', query, requests: [{ n: 1 }], total });
+    expect(entry).not.toHaveProperty('tokens');
+    expect(entry).not.toHaveProperty('commands');
   });
 
   it('cancels only the request that the page cancels', async () => {
@@ -389,8 +388,7 @@ it('opens the guide to cheaper lists', async () => {
 });
 
 it("stores a list's filter and sort with its entry, but no filter with a credential", async () => {
-  const done = { total, unreadable: [], commands: {} };
-  const { ask, history } = await setup(new FakeServer({ 'etcdList/list': () => done }));
+  const { ask, history } = await setup(new FakeServer({ 'etcdList/list': () => done({ listId: 'a' }) }));
   const sort = { column: 'name', descending: true };
   await ask('list', list('a'));
   await ask('keepView', { listId: 'a', view: { filter: 'web', sort } });
@@ -398,6 +396,20 @@ it("stores a list's filter and sort with its entry, but no filter with a credent
   expect(history.entries()).toMatchObject([{ view: { filter: 'web', sort } }]);
   await ask('keepView', { listId: 'a', view: { filter: 'https://me:s3cret@host', sort } });
   expect(history.entries()).toMatchObject([{ view: { filter: '', sort } }]);
+});
+
+it("replaces a continued run's entry, and gives it only the plan of its last list", async () => {
+  const server = new FakeServer({
+    'etcdList/list': ({ listId, more }: ListParams) => done({ listId, isContinued: Boolean(more) }),
+    'etcdList/etcdCost': () => ({ lists: [] }),
+  });
+  const { ask, history } = await setup(server);
+  const run = await ask('list', list('a'));
+  await ask('list', { ...list('b'), more: { run } });
+  await ask('etcdCost', { listId: 'a' });
+  expect(history.entries().map(({ etcdCost }) => etcdCost)).toEqual([undefined]);
+  await ask('etcdCost', { listId: 'b' });
+  expect(history.entries()).toMatchObject([{ listId: 'b', etcdCost: { lists: [] } }]);
 });
 
 it('sends the page the whole list that it is to repeat', async () => {

@@ -11,7 +11,8 @@ import { StatusStore } from '#client/status/statusStore';
 import type { PanelNotifications } from '#protocol/messages/panel';
 import { PanelClient, type Message, type PanelListeners } from '#protocol/messages/panelRpc';
 import type { FakeSource } from '../support';
-import { FakeMemory, total, type FakeServer } from '../support';
+import { done } from '../queries/support';
+import { FakeMemory, type FakeServer } from '../support';
 
 /** Creates the dependencies of a panel. */
 export function surroundings(server: FakeServer) {
@@ -42,7 +43,6 @@ export function surroundings(server: FakeServer) {
     openSetting: vi.fn(() => Promise.resolve()),
     openSection: vi.fn(() => Promise.resolve()),
     runCommand: vi.fn(() => Promise.resolve()),
-    hasAgreed: vi.fn(() => false),
     confirm: vi.fn<Workbench['confirm']>((_params, afterDialog) =>
       Promise.resolve(true).finally(afterDialog),
     ),
@@ -120,7 +120,7 @@ export const untilCancelled = (_: unknown, token: FakeSource['token']) =>
   new Promise((resolve) => {
     const answer = () => {
       const failure = { code: 'cancelled', sentence: 'Stopped.' } as const;
-      resolve({ total, unreadable: [], failure, commands: {} });
+      resolve(done({ failure }));
     };
     if (token.isCancellationRequested) answer();
     else token.onCancellationRequested(answer);

@@ -4,7 +4,6 @@ import { continued, continuedAlone, type ContinuedOutcome } from '#client/querie
 import { copyText } from '#client/queries/copies';
 import { Lists } from '#client/queries/lists';
 import { runnable } from '#client/queries/place';
-import { FailureError } from '#protocol/messages/errors';
 import type { ListEvent } from '#protocol/model';
 import { connected, FakeServer, FakeSource, query, total, handle } from '../support';
 import { done, fileOf, ListingServer, request, row } from './support';
@@ -40,26 +39,21 @@ describe('a list of a query file', () => {
     expect(server.lists[1]?.listId).not.toBe(listId);
   });
 
-  it('asks before it follows the pages of a large list', async () => {
-    const server = new ListingServer(() => done());
-    server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 30e6, budget: -1 });
-    await expect(setup(server, false).run(true)).rejects.toThrow('canceled');
-    expect(server.lists).toEqual([]);
-  });
-
-  it.each([
-    [403, 'spec.nodeName=a', 1],
-    [403, '', 0],
-    [429, 'spec.nodeName=a', 0],
-  ])('after a sample with %i and the selector %j, sends %i', async (status, selector, sent) => {
-    const server = new ListingServer(() => done());
-    const refusal = new FailureError({ code: 'etcd', sentence: 'No.', status });
-    server.answers['etcdList/measure'] = () => Promise.reject(refusal);
-    const asked = { ...query, labelSelector: '', fieldSelector: selector };
-    const lists = new Lists(server, () => Promise.resolve(false));
-    const run = lists.run({ query: asked, follow: true, handle }, vi.fn(), new FakeSource().token);
-    expect(await run.catch((error: unknown) => error)).toMatchObject(sent ? done() : refusal);
-    expect(server.lists).toHaveLength(sent);
+  it.each([true, false])('lets a paused list go on, or stops it, after the answer %s', async (yes) => {
+    const question = { kind: 'question', text: 'Read the rest?' } as const;
+    const answered = Promise.withResolvers<string>();
+    const server = new ListingServer(
+      async (_, token) => {
+        token.onCancellationRequested(() => answered.resolve('stopped'));
+        return done({ notes: [await answered.promise] });
+      },
+      [question],
+    );
+    server.answers['etcdList/readOn'] = () => answered.resolve('went on');
+    const { run, confirm } = setup(server, yes);
+    expect((await run(true)).notes).toEqual([yes ? 'went on' : 'stopped']);
+    expect(server.lists).toMatchObject([{ asks: true, measured: false }]);
+    expect(confirm).toHaveBeenCalledWith({ text: question.text, resource: 'pods', handle, isRest: true });
   });
 
   it('ignores the events of other lists', async () => {
@@ -102,11 +96,7 @@ describe('a list of a query file', () => {
     expect(confirm.mock.calls).toEqual(
       asked
         ? [
-            [
-              'This reads all 501 pods in one reply of about 52 MB, without a limit.',
-              'pods',
-              handle,
-            ],
+[{ text: 'This reads all 501 pods in one reply of about 52 MB, without a limit.', resource: 'pods', handle }],
           ]
         : [],
     );
@@ -119,11 +109,7 @@ describe('a list of a query file', () => {
     server.answers['etcdList/measure'] = () => measure;
     const { run, confirm } = setup(server);
     await run();
-    expect(confirm).toHaveBeenCalledWith(
-      'This scans all 3,003 pods, without a limit. The matches come in one reply of up to about 70 MB.',
-      'pods',
-      handle,
-    );
+    expect(confirm).toHaveBeenCalledWith({ text: 'This scans all 3,003 pods, without a limit. The matches come in one reply of up to about 70 MB.', resource: 'pods', handle });
   });
 
   it('counts, asks and lists with one handle', async () => {
@@ -132,7 +118,7 @@ describe('a list of a query file', () => {
     const { run, confirm } = setup(server);
     await run();
     expect(server.asked.slice(1)).toMatchObject([{ params: { handle } }, { params: { handle } }]);
-    expect(confirm).toHaveBeenCalledWith(expect.any(String), 'pods', handle);
+    expect(confirm).toHaveBeenCalledWith(expect.objectContaining({ resource: 'pods', handle }));
   });
 
   it('says why its count ended', async () => {

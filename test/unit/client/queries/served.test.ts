@@ -4,7 +4,6 @@ import { CancellationToken } from 'vscode-jsonrpc/node';
 import { runTooltip } from '#client/explorer/runText';
 import { bounded, History, historyKey } from '#client/panel/history';
 import { maxRequests } from '#protocol/messages/keptRequests';
-import { Runs } from '#client/panel/runs';
 import { Collected } from '#client/queries/collected';
 import { Lists } from '#client/queries/lists';
 import { receiptText } from '#client/queries/receiptText';
@@ -13,7 +12,7 @@ import type { HistoryEntry, ListRow } from '#protocol/model';
 import type { KindsSearched } from '#protocol/queries/kindsSearched';
 import type { ServedTotal } from '#protocol/costs/served';
 import type { Lane } from '#protocol/costs/costPlan';
-import { FakeMemory, FakeServer, query, total as receipt, handle } from '../support';
+import { FakeMemory, query, total as receipt, handle } from '../support';
 import { done, ListingServer, row } from './support';
 import { exactLane, servedPlan } from '#test/costPlans';
 
@@ -77,23 +76,6 @@ it('asks for the cost in words, since the results have no chart', async () => {
   expect(server.asked.at(-1)?.params).toMatchObject({ hasChart: false });
 });
 
-it("adds the worked-out pages to the run's entry in the history", async () => {
-  const history = new History(new FakeMemory());
-  const runs = new Runs(
-    new FakeServer({ 'etcdList/list': () => done({ total }), 'etcdList/etcdCost': () => etcdCost }),
-    (each) => void history.add(each),
-    () => at,
-  );
-  await runs.list(
-    { listId: 'a', handle, query, follow: false, confirmed: false },
-    CancellationToken.None,
-  );
-  await runs.etcdCost('earlier');
-  expect(history.entries().map((each) => each.etcdCost)).toEqual([undefined]);
-  await runs.etcdCost('a');
-  expect(history.entries()).toMatchObject([{ total, etcdCost }]);
-});
-
 const costing = (lane: Lane) => ({ ...etcdCost, plan: servedPlan(lane) });
 
 const cases = [{ lane: exactLane({ keys: 0 }) }, { lane: exactLane({ keys: 9 }) }];
@@ -132,33 +114,6 @@ it('says in Recent that the replies showed who served', () => {
   expect(runTooltip({ ...entry, etcdCost: { ...etcdCost, plan: shown } })).toContain(
     '(Kubernetes 1.34, by its replies) reads no keys',
   );
-});
-
-it('records the source and the pages of all lists of a run', async () => {
-  const recorded: HistoryEntry[] = [];
-  let listId = 'a';
-  const server = new FakeServer({
-    'etcdList/list': () => {
-      runs.take({ listId, seq: 0, body: { kind: 'page', page, done: false } });
-      runs.take({ listId, seq: 1, body: { kind: 'page', page, done: true } });
-      return done({ total });
-    },
-  });
-  const runs: Runs = new Runs(
-    server,
-    (each) => recorded.push(each),
-    () => at,
-  );
-  const params = { handle: { ...handle, source }, query, follow: false, confirmed: false };
-  await runs.list({ ...params, listId }, CancellationToken.None);
-  const position = { listId, continueToken: 'eyJ2', rows: 2 };
-  listId = 'b';
-  await runs.list({ ...params, listId, position }, CancellationToken.None);
-  expect(recorded.at(-1)).toMatchObject({
-    source,
-    pages: [page, { ...page, n: 2 }],
-    total: { requests: 2, returned: 4, bytes: 9200 },
-  });
 });
 
 it('keeps the first and last pages of a long run, beside older entries', async () => {

@@ -5,6 +5,7 @@ import type { EditorQueryFile } from '#client/queries/place';
 import type { WithHandle } from '#protocol/messages/handle';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { FileQuery, FileRequest } from '#protocol/queries/queryFiles';
+import { listDone } from '#test/lists/scriptedRun';
 import type { FakeSource } from '../support';
 import { FakeServer, query, total } from '../support';
 
@@ -45,12 +46,17 @@ export const row = (name: string, namespace = 'web') => ({
   size: 2048,
 });
 
-export const done = (over: Partial<ListDone> = {}): ListDone => ({
-  total,
-  unreadable: [],
-  commands: { kubectl: '', kubectlRaw: '', apiPath: '', etcdctl: '', etcdList: '', queryFile: '' },
-  ...over,
-});
+const commands = {
+  kubectl: '',
+  kubectlRaw: '',
+  apiPath: '',
+  etcdctl: '',
+  etcdList: '',
+  queryFile: '',
+};
+
+export const done = (over: Partial<ListDone> = {}): ListDone =>
+  listDone({ total, commands, ...over });
 
 /** A language server whose lists send these bodies, then end. */
 export class ListingServer extends FakeServer {

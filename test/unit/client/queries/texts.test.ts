@@ -146,7 +146,7 @@ describe('the results document', () => {
     all.take(entry(2, 500));
     expect(all.progress).toBe('2 rows · 2 requests');
     expect(text()).toContain('2 rows · running');
-    all.done(done({ total: big }));
+    all.done(done({ total: big, bytes: 2500 }));
     expect(text()).toBe(`### first · pods · demo
 
 NAMESPACE  NAME   AGE    SIZE  LABELS     REVISION
@@ -208,9 +208,7 @@ continue: eyJ2
   it('omits an empty namespace column, and escapes control characters', () => {
     const { all, text } = collected('Query 1 · a\u202eb');
     all.take({ kind: 'rows', rows: [row('n\u202e\nm', ''), row(`${'x'.repeat(5000)}y`, '')] });
-    all.take({ kind: 'notice', text: 'read by pages\n' });
-    all.take({ kind: 'notice', text: 'reading a definition', isProgress: true });
-    all.done(done({ unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }], total }));
+    all.done(done({ notes: ['read by pages\n'], unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }], total }));
     const lines = text().split('\n');
     expect(lines[0]).toBe('### Query 1 · a\\u202eb');
     expect(lines[2]).toMatch(/^NAME +AGE/);
@@ -224,7 +222,7 @@ continue: eyJ2
   it('counts the skipped objects that the server did not name', () => {
     const { all, text } = collected();
     const unreadable = [{ key: '/registry/a', reason: 'unknown' }];
-    all.done(done({ unreadable, moreUnreadable: 200, total }));
+    all.done(done({ unreadable, skipped: 201, total }));
     expect(text()).toContain(
       'Skipped 201 unreadable objects:\n  /registry/a: unknown\n  and 200 more\n',
     );

@@ -12,7 +12,7 @@ import { scriptedError } from '#test/etcd/scriptedEtcd';
 import { object } from '#test/objects/kubeObjects';
 
 /** The search for the place between `a-` and `a.` leads to the key `a/`. */
-const NAMES = Array.from({ length: 60 }, (_, i) => `${i < 12 ? 'a-' : 'a.'}${100 + i}`);
+const NAMES = Array.from({ length: 160 }, (_, i) => `${i < 32 ? 'a-' : 'a.'}${100 + i}`);
 
 /** `onToken` gets the start of each token, and may throw in place of the server. */
 async function sample(onToken: (start: string) => void) {
@@ -48,7 +48,7 @@ it('sends no token that ends in a slash or a dot, which a server refuses', async
 });
 
 it('judges by the first objects if the server refuses our tokens', async () => {
-  expect(await sample(failWith(new ClusterError('refused')))).toMatchObject({ keys: 60 });
+  expect(await sample(failWith(new ClusterError('refused')))).toMatchObject({ keys: 160 });
 });
 
 it('gives no size once it is cancelled', async () => {

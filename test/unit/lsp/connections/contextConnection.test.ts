@@ -1,5 +1,6 @@
 /** The status of an open context, against a scripted API server. */
 import { expect, it } from 'vitest';
+import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { listOnAnySource, query, refusalOf } from '#test/processes/lspClient';
 import { gate, LISTS, STREAMS, useScriptedContext } from './scriptedContext';
 
@@ -118,9 +119,8 @@ it('sends only the list, and counts keys when asked: twice, then once for the ne
   const events = { resource: 'events', limit: '300', labelSelector: 'team=pay' };
   const sent = () => requests.filter(({ url }) => /events\?|metrics/.test(url ?? '')).length;
   const before = sent();
-  const { total } = await listOnAnySource(client, events);
-  const position = { listId: 'list', continueToken: total.continue, rows: 300 };
-  await listOnAnySource(client, events, { listId: 'next', position });
+  const more = { run: await listOnAnySource(client, events) };
+  await listOnAnySource(client, events, { listId: 'next', more });
   expect(sent() - before).toBe(2);
   const { lists, plan } = await client.request('etcdList/etcdCost', { listId: 'next' });
   expect(lists.map(({ etcd, ownRequests }) => [etcd?.keys, ownRequests.length])).toEqual([
@@ -152,16 +152,38 @@ it.each([
   },
 );
 
-it('works out no pages for a run whose earlier page did not succeed', async () => {
+it('works out no pages for a run whose earlier pages it has forgotten', async () => {
   const { client } = await connect(LISTS);
   const events = { resource: 'events', limit: '300' };
-  const { total } = await listOnAnySource(client, events);
-  const position = { listId: 'stopped', continueToken: total.continue, rows: 300 };
-  await listOnAnySource(client, events, { listId: 'next', position });
+  const more = { run: { ...(await listOnAnySource(client, events)), listId: 'forgotten' } };
+  await listOnAnySource(client, events, { listId: 'next', more });
   expect(await client.request('etcdList/etcdCost', { listId: 'next' })).toEqual({
     lists: [],
   });
 });
+
+it.each([true, false])(
+  'works out a walk that was stopped like a whole one, if it goes on with follow: %s',
+  async (follow) => {
+    const { client, state } = await connect(LISTS);
+    const events = { resource: 'events', limit: '200', labelSelector: 'team=pay' };
+    const planOf = async (listId: string) =>
+      (await client.request('etcdList/etcdCost', { listId })).plan;
+    await listOnAnySource(client, events, { follow: true });
+
+    const stop = new CancellationTokenSource();
+    state.holdsEventsFrom = 600;
+    state.onHold = () => stop.cancel();
+    let run = await listOnAnySource(client, events, { listId: 'a', follow: true }, stop.token);
+    expect(run).toMatchObject({ failure: { code: 'cancelled' }, extent: 3, resume: { rows: 600 } });
+
+    state.holdsEventsFrom = Infinity;
+    run = await listOnAnySource(client, events, { listId: 'b', follow, pages: 9, more: { run } });
+    expect(run).toMatchObject({ extent: 'all', pagesRead: 5, total: { returned: 1000 } });
+    expect((await planOf('b'))?.yours?.lane).toEqual((await planOf('list'))?.yours?.lane);
+    expect((await planOf('b'))?.yours?.lane).toMatchObject({ is: 'exact', work: { keys: 1000 } });
+  },
+);
 
 it('counts no keys after a walk that failed', async () => {
   const { client } = await connect(LISTS);

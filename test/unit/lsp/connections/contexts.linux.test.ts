@@ -85,15 +85,15 @@ describe('a context', () => {
     const calls = writeFakeKubectl(folder);
     const client = await connect();
     const before = calls().length;
-    const { total } = await listOnAnySource(client, query, { cells: true, serverCounters: true });
+    const run = await listOnAnySource(client, query, { cells: true, serverCounters: true });
+    const { total } = run;
     const path = '/api/v1/namespaces/web/secrets?labelSelector=a%3Db&limit=1';
     expect(calls().slice(before)).toEqual([METRICS, `--context=prod get --raw ${path}`, METRICS]);
     const etcd = { fetched: 700, evaluated: 650, returned: 1, requests: 3 };
     expect(total).toMatchObject({ requests: 1, continue: 'next', counts: { etcd, otherLists: 0 } });
     expect(rowsOf(client)).toMatchObject([{ name: 'first', cells: ['Opaque', '1'] }]);
     expect(JSON.stringify(client.events)).not.toMatch(/aHVudGVyMg|hunter2/);
-    const position = { continueToken: 'next', listId: 'list', rows: 1 };
-    const next = await listOnAnySource(client, query, { listId: 'next', position });
+    const next = await listOnAnySource(client, query, { listId: 'next', more: { run } });
     expect(rowsOf(client, 'next')).toMatchObject([{ name: 'second' }]);
     expect(next.total.continue).toBe('');
   });

@@ -17,11 +17,15 @@ export const STREAMS =
 const EMPTY_LIST = { apiVersion: 'v1', kind: 'PodList', metadata: {}, items: [] };
 const UNCOUNTED_LIST = { ...EMPTY_LIST, metadata: { continue: 'next' } };
 
+function firstEventOf(path: string): number {
+  const token = new URL(path, 'http://server').searchParams.get('continue');
+  return token ? Number.parseInt(decodeContinue(token, utf8('/')).start.slice(-5)) + 1 : 0;
+}
+
 /** A page of 1,000 Events, or of as many Services with the tokens of a watch cache. */
 function eventsPage(path: string): string {
   const { searchParams } = new URL(path, 'http://server');
-  const token = searchParams.get('continue');
-  const from = token ? Number.parseInt(decodeContinue(token, utf8('/')).start.slice(-5)) + 1 : 0;
+  const from = firstEventOf(path);
   if (searchParams.get('labelSelector') === 'broken' && from > 0) return 'no JSON';
   const to = Math.min(1000, from + Number(searchParams.get('limit')));
   const items = Array.from({ length: to - from }, (_, i) => {
@@ -40,10 +44,20 @@ async function connect(
   metrics: string | number,
   settings: StartOptions,
 ) {
-  const state = { isDown: false, holdsMetrics: false, hidesVersion: false, pods: 'sent' };
+  const state = {
+    isDown: false,
+    holdsMetrics: false,
+    hidesVersion: false,
+    pods: 'sent',
+    holdsEventsFrom: Infinity,
+    onHold: (): void => undefined,
+  };
   const { url, requests } = await startFakeApiServer((request, response) => {
     const pods = request.url?.includes('/pods') && state.pods;
+    const isHeld =
+      request.url?.includes('/events?') && firstEventOf(request.url) >= state.holdsEventsFrom;
     if (state.isDown) request.socket.destroy();
+    else if (isHeld) state.onHold();
     else if (pods === 'cut') response.write('{"items":[', () => request.socket.destroy());
     else if (pods === 'refused') response.writeHead(403).end('{}');
     else if (request.url === '/version' && state.hidesVersion) response.writeHead(403).end('{}');

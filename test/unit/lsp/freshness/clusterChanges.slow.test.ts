@@ -212,12 +212,11 @@ describe('Run', () => {
     const { cluster, source, editor } = await start(asDemo);
     const { client } = editor;
     const asked = { namespace: 'shop', limit: '2' };
-    const { total } = await listOnAnySource(client, asked);
+    const run = await listOnAnySource(client, asked);
     await client.request('etcdList/etcdCost', { listId: 'list' });
     cluster.minor = 36;
     source.update();
-    const position = { listId: 'list', continueToken: total.continue, rows: 2 };
-    await listOnAnySource(client, asked, { listId: 'next', position });
+    await listOnAnySource(client, asked, { listId: 'next', more: { run } });
     const { plan } = await client.request('etcdList/etcdCost', { listId: 'next' });
     expect(plan).toMatchObject({ got: { rows: 3 }, yours: { version: '1.30' } });
   });
@@ -427,10 +426,9 @@ describe('a backup', () => {
     const { source, editor } = await start(asBackup);
     const { client } = editor;
     const how = { query: query({ namespace: 'shop', limit: '2' }), follow: false, confirmed: true };
-    const { total } = await client.request('etcdList/list', { ...how, listId: 'a' });
+    const run = await client.request('etcdList/list', { ...how, listId: 'a' });
     source.update();
-    const position = { listId: 'a', continueToken: total.continue, rows: 2 };
-    await client.request('etcdList/list', { ...how, listId: 'b', position });
+    await client.request('etcdList/list', { ...how, listId: 'b', more: { run } });
     expect(rowsOf(client, 'b')).toMatchObject([{ name: 'web-1' }]);
   });
 

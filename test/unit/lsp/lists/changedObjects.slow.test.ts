@@ -1,3 +1,4 @@
+import type { RunRecord } from '#protocol/model';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { prefixTarget } from '#engine/lists/targets/target';
@@ -193,8 +194,8 @@ describe('after Back', () => {
 
   it('watches and continues the earlier list with its objects', () => {
     const { lists, pods } = leavePods(MAX_KEPT_BYTES - 2);
-    const position = { listId: 'pods', continueToken: 'eyJ2', rows: 1 };
-    expect(lists.forList({ query, listId: 'next', position })).toBe(pods);
+    const more = { run: { listId: 'pods' } as RunRecord };
+    expect(lists.forList({ query, listId: 'next', more })).toBe(pods);
     lists.forList({ query: events, listId: 'events again' });
     expect(lists.forWatch(query, 5n)).toBe(pods);
   });

@@ -1,13 +1,16 @@
 import { expect, it, vi } from 'vitest';
-import { EtcdCosts } from '#lsp/lists/etcdCosts';
+import { CostBasis, EtcdCosts } from '#lsp/lists/etcdCosts';
+import { servedTotal } from '#test/costPlans';
 
 it.each(['before', 'after'])('keeps no list whose connection closed %s its end', async (when) => {
   const closing = new AbortController();
-  const list = { connection: { closed: closing.signal }, workOutPages: vi.fn() };
+  const workOut = vi.fn();
+  const basis = Object.assign(new CostBasis(), { prepared: {}, workOut });
   const costs = new EtcdCosts({} as ConstructorParameters<typeof EtcdCosts>[0]);
   if (when === 'before') closing.abort();
-  costs.add(...([{ listId: 'list' }, list] as unknown as Parameters<EtcdCosts['add']>));
+  const kept = [{ listId: 'list', total: servedTotal() }, basis, { closed: closing.signal }];
+  costs.keep(...(kept as unknown as Parameters<EtcdCosts['keep']>));
   closing.abort();
   expect(await costs.workOut('list')).toMatchObject({ lists: [] });
-  expect(list.workOutPages).not.toHaveBeenCalled();
+  expect(workOut).not.toHaveBeenCalled();
 });

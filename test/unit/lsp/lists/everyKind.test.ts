@@ -27,12 +27,10 @@ it('offers the list for `all`, and marks only what a context refuses', async () 
   expect((await check({ resource: 'all' })).problems).toMatchObject([
     { fixes: [{ title: 'List everything, including Secrets', text: resource, runs: true }] },
   ]);
-  expect(await check({ resource: ` ${resource}`, namespace: 'shop' })).toMatchObject({
+  expect(await check({ resource: ` ${resource}`, namespace: 'shop', limit: '' })).toMatchObject({
     problems: [],
     unlimited: false,
-    asksEachKind: true,
   });
-  expect(await check({ resourceVersion: '7' })).not.toHaveProperty('asksEachKind');
   expect(await wrongFields({ resourceVersion: '7' })).toEqual([]);
   expect(await wrongFields({ resource, limit: 'x' })).toEqual(['limit']);
   expect(await wrongFields({ resource, resourceVersion: '7' })).toEqual(['resourceVersion']);

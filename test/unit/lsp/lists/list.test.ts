@@ -8,7 +8,8 @@ import { connect } from '#engine/etcd/connect';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
 import { engineGates } from '#lsp/engineGates';
-import { registerList } from '#lsp/lists/list';
+import { Questions } from '#lsp/lists/readGuard';
+import { registerRuns } from '#lsp/lists/run';
 import type { SendEvents } from '#lsp/lists/listEventSender';
 import { EtcdConnection } from '#lsp/connections/etcdConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
@@ -77,7 +78,8 @@ async function listing(
   const settings = new ServerSettings(() => undefined);
   settings.update(given);
   const metrics = createStoreMetrics();
-  registerList(router, {
+  registerRuns(router, {
+    questions: new Questions(router),
     holder,
     settings,
     sendEvents,
@@ -176,7 +178,7 @@ it('counts the skipped objects that it does not name', async () => {
   const unreadable = Array.from({ length: 1200 }, (_, index) => `lease-${index}`);
   const options = { unreadable, over: { skipUnreadable: true } };
   const done = await listing(() => Promise.resolve(), 'leases', {}, options);
-  expect([done.unreadable.length, done.moreUnreadable]).toEqual([1000, 200]);
+  expect([done.unreadable.length, done.skipped]).toEqual([1000, 1200]);
 });
 
 it("sends the time to each reply's first byte, and its bytes while it arrives", async () => {

@@ -54,7 +54,7 @@ describe('ListEventSender', () => {
       events.request(request(n), 'started');
       await events.rows(rows(1));
       events.request(request(n), 'done');
-      events.totals({ requests: n, continue: `T${n}` } as never);
+      events.totals({ total: { requests: n } } as never);
       await events.ready();
       if (n % 3 === 0) vi.advanceTimersByTime(1);
     }
@@ -69,10 +69,6 @@ describe('ListEventSender', () => {
     expect(all.reduce((sum, event) => sum + sizeOf(event), 0)).toBe(3000);
     const totals = all.filter(({ body }) => body.kind === 'totals');
     expect(totals.at(-1)?.body).toMatchObject({ total: { requests: 3000 } });
-    const tokens = all.flatMap(({ body }) =>
-      body.kind === 'totals' ? [...(body.earlierPages ?? []), body.total] : [],
-    );
-    expect(tokens.map((end) => end.continue)).toEqual(done.map((n) => `T${n}`));
   });
 
   it('flushes on a timer, since the next event may take long', () => {

@@ -45,8 +45,7 @@ describe('a list', () => {
   it('resumes after an earlier list, and leaves the token out of its commands', async () => {
     const asked = { query: query({ limit: '100' }), follow: false, confirmed: false };
     const first = await client.request('etcdList/list', { ...asked, listId: 'first' });
-    const position = { continueToken: first.total.continue, listId: 'first', rows: 100 };
-    const rest = { ...asked, listId: 'rest', follow: true, position };
+    const rest = { ...asked, listId: 'rest', follow: true, more: { run: first } };
     const done = await client.request('etcdList/list', rest);
     expect(done.failure).toBeUndefined();
     expect(new Set([...rowsOf('first'), ...rowsOf('rest')].map(({ key }) => key)).size).toBe(pods);

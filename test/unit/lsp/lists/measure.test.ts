@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { sum } from '#common/collections/sum';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { readsAll } from '#protocol/queries/unlimited';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';
 import { receiptTotal } from '#test/lists/receiptTotal';
 import { connectTo, query, refusalOf, useServer } from '#test/processes/lspClient';
@@ -33,15 +33,18 @@ async function recorded(pods: number, byteBudgetMiB?: number, largePods = 0) {
   return { proxy, client };
 }
 
-it('measures an unlimited list in a small database with one small read', async () => {
+const bytesIn = ({ calls }: Awaited<ReturnType<typeof startRecordingProxy>>): number =>
+  sum(calls.flatMap(({ replyLengths }) => replyLengths));
+
+it('measures an unlimited list in a small database with a count and two small reads', async () => {
   const { proxy, client } = await recorded(1000, 8);
   const all = await client.request('etcdList/measure', query({ limit: '', readMode: 'pages' }));
   expect(all).toMatchObject({ keys: '1000', budget: 8 * 1024 ** 2, streams: false });
   expect(all.bytes).toBeGreaterThan(900_000);
   expect(all.bytes).toBeLessThan(1_400_000);
   const reads = proxy.calls.filter(({ method }) => method === 'Range');
-  expect(reads).toHaveLength(1);
-  expect(reads[0]?.replyLengths[0]).toBeLessThan(14_000);
+  expect(reads).toHaveLength(3);
+  expect(bytesIn(proxy)).toBeLessThan(14_000);
   for (const readMode of ['auto', 'stream'] as const) {
     const streamed = await client.request('etcdList/measure', query({ limit: '', readMode }));
     expect(streamed).toEqual({ ...all, budget: -1, streams: true });
@@ -54,7 +57,7 @@ it('measures an unlimited list in a small database with one small read', async (
 
 it.each([
   ['the default byte budget', undefined, 100],
-  ['a budget for one of them', 1, 0],
+  ['a budget for one of them', 1, 50],
 ])('finds large Pods behind small ones, with %s', async (_, byteBudgetMiB, small) => {
   const { client } = await recorded(small, byteBudgetMiB, 60);
   const { bytes, budget } = await client.request('etcdList/measure', query({ limit: '5' }));
@@ -63,7 +66,32 @@ it.each([
   expect(budget).toBe(-1);
 });
 
-it('measures the keys after a token, and a search on etcd in spite of its limit', async () => {
+it.each([
+  [100, 0, 1000],
+  [101, 50e6, 2.5e6],
+])('samples %i large Pods with few bytes, or none', async (pods, least, mostRead) => {
+  const { proxy, client } = await recorded(0, undefined, pods);
+  const { keys, bytes } = await client.request('etcdList/measure', query({ limit: '' }));
+  expect(keys).toBe(String(pods));
+  expect(bytes).toBeGreaterThanOrEqual(least);
+  expect(bytesIn(proxy)).toBeLessThan(mostRead);
+});
+
+it.each([
+  ['/registry/', '', true],
+  ['/', '', true],
+  ['/registry/', 'a', false],
+  ['/registry/pods/', '', false],
+])("bounds %s in the namespace %j by etcd's size: %s", async (resource, namespace, isBounded) => {
+  const { client } = await recorded(300);
+  const measure = await client.request(
+    'etcdList/measure',
+    query({ resource, namespace, limit: '' }),
+  );
+  expect((measure.mostBytes ?? 0) > 300_000).toBe(isBounded);
+});
+
+it('measures the keys after a token, but no search with a limit', async () => {
   const { client } = await recorded(300);
   const first = { query: query({ limit: '100' }), follow: false, confirmed: false };
   const { total } = await client.request('etcdList/list', { ...first, listId: 'list' });
@@ -71,9 +99,7 @@ it('measures the keys after a token, and a search on etcd in spite of its limit'
   expect(await client.request('etcdList/measure', rest)).toMatchObject({ keys: '200' });
 
   const search = query({ limit: '100', contains: 'x' });
-  expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: true });
-  const measure = await client.request('etcdList/measure', search);
-  expect(readsAll(search, measure)).toMatch(/^etcd cannot search, so this may download all 300 /);
+  expect(await client.request('etcdList/check', search)).toMatchObject({ unlimited: false });
 });
 
 /** Pods that exceed the smallest byte budget (1 MiB), behind a recording proxy. */

@@ -10,13 +10,13 @@ import { requestToJson, totalToJson } from '#engine/store/receipt/receiptForm';
 import { trackRequestDetails } from '#lsp/lists/requestDetails';
 import {
   defaultQuery,
-  type ListEvent,
   type QueryCommands,
   type RequestDetails,
 } from '#protocol/model';
 import { scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
 import { receiptTotal } from '#test/lists/receiptTotal';
 import { listOptions, testStore } from '#test/lists/testStore';
+import { listDone, ScriptedRun } from '#test/lists/scriptedRun';
 import { keyRangeOf } from '../../../../webview/panel/chart/keyRange';
 import { continuedRun, freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
@@ -38,18 +38,26 @@ function etcdWith(matches: readonly boolean[]): EtcdReader {
 
 /** Reads one page. Also returns the run after each update of a request. */
 async function readPage(etcd: EtcdReader, begun: Run): Promise<{ live: Run[]; ended: Run }> {
-  const { listId, query, total } = begun;
+  const { listId, query, total, record } = begun;
+  const server = new ScriptedRun({
+    listId,
+    query,
+    follow: false,
+    confirmed: false,
+    more: record ? { run: record } : undefined,
+  });
+  server.beginList();
   const live: Run[] = [];
   const options = { ...query, limit: BigInt(query.limit), continueToken: total?.continue ?? '' };
   const { receipt } = await testStore({ etcd }).getList(listOptions(options), {
     onRequest: (record, state) => {
       const request = requestToJson(record, Number);
-      const body: ListEvent['body'] = { kind: 'request', request, done: state === 'done' };
+      const body = server.take({ kind: 'request', request, done: state === 'done' });
       live.push(afterEvents(live.at(-1) ?? begun, [{ listId, seq: live.length, body }]));
     },
   });
   const commands = {} as QueryCommands;
-  const done = { total: totalToJson(receipt.total, Number), unreadable: [], commands };
+  const done = server.endList(listDone({ total: totalToJson(receipt.total, Number), commands }));
   return { live, ended: afterDone(live.at(-1)!, listId, done) };
 }
 
@@ -87,8 +95,7 @@ it('splits the range into parts that add up, and that agree with the receipt and
           expect(atob(total.continue)).toContain(nameAt(evaluated - 1));
           run = continuedRun(ended, {
             listId: 'a',
-            continueToken: total.continue,
-            follow: false,
+            extent: 1,
             cause: 'nextPage',
           });
         }

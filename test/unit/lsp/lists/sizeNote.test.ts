@@ -19,15 +19,14 @@ it('notes a few large objects on the first page and on all later ones, but not o
   const notices = (): string[] =>
     client.events.splice(0).flatMap(({ body }) => (body.kind === 'notice' ? body.text : []));
 
-  const { total } = await listOnAnySource(client, asked);
+  const run = await listOnAnySource(client, asked);
   expect(notices()).toEqual([
     '1 of 6 objects holds 1.1 MB of 1.1 MB. The largest is run-0 (1.1 MB), mostly data.log.',
   ]);
 
-  const position = { continueToken: total.continue, listId: 'list', rows: 6 };
-  await listOnAnySource(client, asked, { position });
+  await listOnAnySource(client, asked, { more: { run } });
   expect(notices()).toEqual([]);
 
-  await listOnAnySource(client, asked, { position, follow: true });
+  await listOnAnySource(client, asked, { more: { run }, follow: true });
   expect(notices()).toEqual([expect.stringMatching(/^On the later pages, 1 of 6 .* run-6 /)]);
 });

@@ -127,8 +127,7 @@ it('names the first change of an object on any page of the list, and counts it o
       confirmed: false,
       ...more,
     });
-  const { total } = await list('one');
-  await list('two', { position: { continueToken: total.continue, listId: 'one', rows: 1 } });
+  await list('two', { more: { run: await list('one') } });
   await list('of a query file', { query: query({ resource: 'nodes' }), silent: true });
   await list('of the same query in a file', { silent: true });
   const revision = String(store.revision);

@@ -2,12 +2,19 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { EtcdCost } from '#protocol/costs/etcdCost';
-import { withPlan } from '#protocol/costs/storedRun';
+import { toRunRecord } from '#protocol/costs/storedRun';
+import { defaultQuery as query } from '#protocol/model';
 import { servedTotal } from '#test/costPlans';
 
 const serverOf = (stored: object, total = servedTotal()) =>
-  withPlan({ total, etcdCost: v.parse(EtcdCost, { lists: [], summary: '', ...stored }) }).etcdCost
-    .plan?.yours;
+  toRunRecord({
+    at: 0,
+    connection: 'prod',
+    query,
+    requests: [],
+    total,
+    etcdCost: v.parse(EtcdCost, { lists: [], summary: '', ...stored }),
+  }).etcdCost?.plan?.yours;
 
 const cluster = (...works: object[]) => ({
   server: works.length === 1 ? 'Kubernetes 1.32.3 (from etcd)' : '',

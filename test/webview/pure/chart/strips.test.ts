@@ -15,13 +15,14 @@ const query = { ...defaultQuery, labelSelector: 'app=nginx' };
 
 function runOf(requests: readonly Partial<RunRequest>[], over: Partial<Run> = {}): Run {
   const { length } = requests;
-  return {
+  const run: Run = {
     ...freshRun('a', query, false),
     phase: 'done',
     requests: requests.map((each, i) => ({ ...data.request(i + 1), ended: true, ...each })),
     total: data.total({ requests: length, returned: length, counted: 1, durationMs: 0 }),
     ...over,
   };
+  return { ...run, record: run.total && data.done({ total: run.total, requests: run.requests }) };
 }
 
 it('says how many matches of a stopped list have no row', () => {
@@ -69,7 +70,6 @@ describe('the strip of keys', () => {
       runOf(twoPages, { total: data.total({ servedBy: 'mixed' }) }),
     ],
     ['a run whose token may have skipped keys', runOf(twoPages, { total: skipped })],
-    ['a later page of such a run', runOf(twoPages, { before: skipped })],
     ["a saved run without etcd's counts", past({})],
     ['a saved run that lacks requests', past({ counted: 1, requests: 300 })],
     ['a saved run that read a page twice', past({ counted: 1, returned: 1 })],

@@ -87,7 +87,7 @@ describe('the offer of a namespace', () => {
 
 it.each<[string, boolean, Run]>([
   ['pages', true, onEtcd({ limit: '' })],
-  ['pages', true, { ...onEtcd({ limit: '' }), follow: true, phase: 'failed' }],
+  ['pages', true, { ...onEtcd({ limit: '' }), extent: 'all', phase: 'failed' }],
   ['pages', false, { ...onEtcd({ limit: '' }), phase: 'stopped' }],
   ['largerPages', true, withTokens(onEtcd(), 9)],
   ['oneNamespace', false, onEtcd()],

@@ -18,6 +18,7 @@ import type { SavedState } from '../../../../webview/panel/savedState';
 import { initialState } from '../../../../webview/panel/state';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { Store } from '../../../../webview/panel/store';
+import { scriptedAnswer } from '#test/lists/scriptedRun';
 import * as data from '../../support/data';
 import { stubFrames } from '../../support/frames';
 import { ScriptedHost } from '../../support/host';
@@ -151,7 +152,7 @@ describe('the Explain tab', () => {
     const run = async (labelSelector: string): Promise<void> => {
       controller.form.edit({ labelSelector });
       const { query } = store.state;
-      const start = { listId: labelSelector, query, follow: false, continueToken: '' };
+      const start = { listId: labelSelector, query, extent: 1 };
       store.dispatch({ type: 'run', at: 0, cause: 'fresh', ...start });
       const events = data.pageEvents().map((body, seq) => ({ listId: labelSelector, seq, body }));
       store.dispatch({ type: 'events', events });
@@ -179,7 +180,7 @@ describe('the Explain tab', () => {
     controller.explainer.measure();
     await waitFor(() => store.state.explain.answer?.estimate !== undefined);
     const { answer } = store.state.explain;
-    const start = { listId: 'a', query: store.state.query, follow: false, continueToken: '' };
+    const start = { listId: 'a', query: store.state.query, extent: 1 };
     store.dispatch({ type: 'run', at: 0, cause: 'fresh', ...start });
     const events = data.pageEvents().map((body, seq) => ({ listId: 'a', seq, body }));
     store.dispatch({ type: 'events', events });
@@ -198,12 +199,17 @@ describe('the Explain tab', () => {
       ['a', 'fresh'],
       ['b', 'nextPage'],
     ] as const) {
-      const start = { listId, query: store.state.query, follow: false, continueToken: '' };
+      const start = { listId, query: store.state.query, extent: 1 };
       store.dispatch({ type: 'run', at: 0, cause, ...start });
+      const { record } = store.state.run!;
       store.dispatch({
         type: 'done',
         listId,
-        done: servedDone({ continue: listId, durationMs: 9000 }),
+        done: scriptedAnswer(
+          { ...start, follow: false, more: record ? { run: record } : undefined },
+          [],
+          servedDone({ continue: listId, durationMs: 9000 }),
+        ).done,
       });
       await waitFor(() => asked().at(-1)?.run?.served?.continue === listId);
       expect(asked().at(-1)?.run?.firstPageMs).toBe(cause === 'fresh' ? 9000 : undefined);
@@ -386,7 +392,7 @@ describe('compareWithEstimate', () => {
       { ...run, phase: 'running' },
       { ...run, phase: 'failed', failure },
       { ...run, query: { ...emptyQuery, limit: '5' } },
-      { ...run, before: data.total() },
+      { ...run, isContinued: true },
       { ...run, total: data.total({ servedBy: 'mixed' }) },
       { ...run, query: { ...emptyQuery, serveFrom: 'watchCache' } },
       { ...run, total: data.total({ streamed: true }) },

@@ -18,7 +18,9 @@ function after(rowCount: number, query: Partial<ListQuery> = {}, over: Partial<R
   const total = data.total({ returned: rowCount, continue: token, resourceVersion: '50' });
   const run = freshRun('a', { ...emptyQuery, limit: '30', ...query }, false);
   const isContinued = rowCount > Number(run.query.limit || Infinity);
-  return { ...run, phase: 'done', rowCount, total, before: isContinued ? total : null, ...over };
+  const pages = isContinued ? Math.ceil(rowCount / Number(run.query.limit)) : 1;
+  const extent = over.follow || (isContinued && token === '') ? 'all' : pages;
+  return { ...run, phase: 'done', rowCount, total, isContinued, extent, ...over };
 }
 
 const ONE = 'in one request';
@@ -45,10 +47,15 @@ it.each<[Form, Run, Partial<ListQuery>, string]>([
   ['kubectlRaw', after(100, { limit: '200' }), { limit: '200' }, ''],
   ['kubectlRaw', after(100, { limit: '' }, { follow: true }), { limit: '' }, ''],
   ['apiPath', after(100, { resourceVersion: '50' }), { resourceVersionMatch: 'Exact' }, ONE],
-  ['apiPath', after(100, cached, { before: null }), { limit: '' }, ONE],
+  ['apiPath', after(100, cached, { isContinued: false, extent: 1 }), { limit: '' }, ONE],
   ['apiPath', after(100, { ...cached, limit: '200' }), { limit: '200' }, ''],
   ['apiPath', after(60, { serveFrom: 'watchCache' }), { limit: '60' }, ONE],
-  ['apiPath', after(100, { resourceVersion: '0' }, { before: null }), { limit: '30' }, ''],
+  [
+    'apiPath',
+    after(100, { resourceVersion: '0' }, { isContinued: false, extent: 1 }),
+    { limit: '30' },
+    '',
+  ],
   ['etcdctl', after(60, { namespace: 'shop' }), { limit: '60' }, ONE],
   ['etcdctl', after(30, { resource: '/registry/' }), { limit: '30' }, ''],
   ['etcdctl', after(60, { labelSelector: 'app=web' }), { limit: '30' }, UNFILTERED],

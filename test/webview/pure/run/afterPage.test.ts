@@ -3,16 +3,15 @@ import { expect, it } from 'vitest';
 import type { Failure } from '#protocol/messages/errors';
 import type { ListQuery, TotalEntry } from '#protocol/model';
 import { afterPageTexts } from '../../../../webview/panel/run/afterPage';
-import { estimateRest } from '../../../../webview/panel/explain/estimateFromRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
-import { continuedRun, freshRun, type Run, type RunCause } from '../../../../webview/panel/run/run';
-import { afterDone } from '../../../../webview/panel/run/runEvents';
+import { freshRun, type Run, type RunCause } from '../../../../webview/panel/run/run';
+import { answered, goingOn } from '#test/lists/answeredRun';
 import * as data from '../../support/data';
 
 function firstPage(over: Partial<TotalEntry>, query: Partial<ListQuery> = {}): Run {
   const total = data.total({ returned: 500, continue: 'A', remainingItemCount: 12_500, ...over });
   const run = freshRun('1', { ...emptyQuery, limit: '500', ...query }, false);
-  return { ...afterDone(run, '1', data.done({ total })), rowCount: 500 };
+  return { ...answered(run, [], data.done({ total })), rowCount: 500 };
 }
 
 it('gives a harmless pace last', () => {
@@ -61,9 +60,10 @@ it('does not say that the token of a snapshot expires', () => {
 });
 
 it('has no figures for an expired token from the pages of a later revision', () => {
-  const next = { listId: '2', continueToken: 'L', follow: false, cause: 'laterSnapshot' } as const;
+  const failed = data.done({ total: data.total({ returned: 0 }), failure: data.expired });
+  const gone = answered(goingOn(firstPage({}), 'nextPage'), [], failed);
   const total = data.total({ returned: 500, continue: 'B', remainingItemCount: 7 });
-  const run = afterDone(continuedRun(firstPage({}), next), '2', data.done({ total }));
+  const run = answered(goingOn(gone, 'laterSnapshot'), [], data.done({ total }));
   expect(afterPageTexts(run, 0)).toEqual([]);
   expect(afterPageTexts(run, 1)).toEqual(['7 more objects follow. The list has 3 pages.']);
 });
@@ -71,10 +71,12 @@ it('has no figures for an expired token from the pages of a later revision', () 
 it('does not subtract the rows that a failed page delivered', () => {
   const start = firstPage({ returned: 20, remainingItemCount: null }, { limit: '20' });
   const read = (run: Run, cause: RunCause, over: Partial<TotalEntry>, failure?: Failure): Run => {
-    const listId = `${run.listId}+`;
-    const begun = continuedRun(run, { listId, continueToken: 'T', follow: false, cause });
     const total = data.total({ remainingItemCount: null, ...over });
-    const done = afterDone(begun, listId, data.done({ total, ...(failure && { failure }) }));
+    const done = answered(
+      goingOn(run, cause),
+      [],
+      data.done({ total, ...(failure && { failure }) }),
+    );
     return { ...done, rowCount: run.rowCount + total.returned };
   };
   const gone = read(
@@ -97,13 +99,4 @@ it.each([
 ] as const)('dates a revision with match "%s" back: %s', (resourceVersionMatch, isEarlier) => {
   const run = firstPage({}, { resourceVersion: '7', resourceVersionMatch });
   expect(afterPageTexts(run, 0)[1]?.includes('after it was current')).toBe(isEarlier);
-});
-
-it('counts the rest of a list in the namespace that its field selector names', () => {
-  const requests = [{ ...data.request(1, { keys: 500 }), counted: 900, ended: true }];
-  const rest = (fieldSelector: string): string | undefined => {
-    const run = firstPage({ examined: 500, remainingItemCount: null }, { fieldSelector });
-    return estimateRest({ ...run, requests })?.keys;
-  };
-  expect([rest('spec.nodeName=a'), rest('metadata.namespace=a')]).toEqual(['400', '400']);
 });

@@ -42,16 +42,11 @@ async function listed(gaps: readonly KindsGap[], over: Partial<ListQuery> = {}, 
   return { controller, host, state: store.state, run: store.state.run! };
 }
 
-it.each([
-  [{ contains: 'db' }, true, { asked: 1, lists: 1 }],
-  [{ contains: 'db' }, false, { asked: 1, lists: 0 }],
-  [{ contains: 'db', namespace: 'shop' }, false, { asked: 0, lists: 1 }],
-  [{ limit: '' }, false, { asked: 0, lists: 1 }],
-])('measures nothing for %j, and with the answer %s has %j', async (over, yes, counts) => {
-  const { host } = await listed([], over, yes);
+it.each([{ contains: 'db' }, { limit: '' }])('neither measures nor asks in advance for %j', async (over) => {
+  const { host } = await listed([], over, false);
   const count = (method: Parameters<typeof host.called>[0]) => host.called(method).length;
-  expect({ asked: count('confirmUnlimited'), lists: count('list') }).toEqual(counts);
-  expect(count('measure') + count('etcdCost')).toBe(0);
+  expect(count('list')).toBe(1);
+  expect(count('measure') + count('confirmUnlimited') + count('etcdCost')).toBe(0);
 });
 
 it('reads past the default limit only for a selector in one namespace of a context', async () => {
@@ -117,7 +112,8 @@ it.each([
   [resource, 'done', '_registry_.csv'],
   [resource, 'stopped', '_registry_.incomplete.csv'],
   [resource, 'failed', '_registry_.incomplete.csv'],
-  ['pods', 'stopped', 'pods.csv'],
+  ['pods', 'stopped', 'pods.incomplete.csv'],
+  ['pods', 'done', 'pods.csv'],
 ] as const)('exports a list of %s that is %s as %s', async (name, phase, suggestedName) => {
   const { host, run, state } = await listed([]);
   const ended = { ...run, phase, query: { ...run.query, resource: name } };

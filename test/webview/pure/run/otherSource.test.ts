@@ -18,7 +18,7 @@ const after = (state: PanelState, ...messages: Message[]): PanelState =>
   messages.reduce(reduce, state);
 const status = (next: ConnectionStatus): Message => ({ type: 'status', status: next });
 
-const start = { listId: 'l', at: 1, follow: false, cause: 'fresh', continueToken: '' } as const;
+const start = { listId: 'l', at: 1, extent: 1, cause: 'fresh' } as const;
 const listed = after(
   initialState(),
   { type: 'started', start: data.start(onContext('prod')) },

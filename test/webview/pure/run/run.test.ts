@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { addTotals } from '#protocol/costs/addTotals';
-import type { ListEvent } from '#protocol/model';
+import type { Failure } from '#protocol/messages/errors';
+import type { ListEvent, TotalEntry } from '#protocol/model';
+import { answered, goingOn } from '#test/lists/answeredRun';
 import { receiptTotal } from '#test/lists/receiptTotal';
 import {
   canResume,
-  continuedRun,
   freshRun,
   hasEnded,
   indexOfRow,
+  mustListAgain,
   pastRun,
   progressOf,
   revisionAt,
-  type RunCause,
-  type Continuation,
   type Run,
 } from '../../../../webview/panel/run/run';
 import { afterDone, afterEvents, afterRefusal } from '../../../../webview/panel/run/runEvents';
@@ -103,57 +103,69 @@ describe('afterEvents', () => {
   });
 });
 
-const next = (cause: RunCause, continueToken = 'T'): Continuation => ({
-  listId: 'b',
-  continueToken,
-  follow: false,
-  cause,
-});
+const twoRows = (from: number) => ({ kind: 'rows', rows: data.rows(from, 2) }) as const;
+const oneRequest = { kind: 'request', request: data.request(1), done: true } as const;
+const etcd = { code: 'etcd', sentence: 'Etcd is gone.' } as const;
+const ofTwo = (over: Partial<TotalEntry> = {}, failure?: Failure) =>
+  data.done({
+    total: data.total({ requests: 1, returned: 2, ...over }),
+    ...(failure && { failure }),
+  });
+const firstPage = (): Run => answered(fresh(), [oneRequest, twoRows(0)], ofTwo());
 
 describe('an interrupted list', () => {
-  const pages = (): Run =>
-    afterEvents(freshRun('a', emptyQuery, true), [
-      event(0, { kind: 'request', request: data.request(1), done: true }),
-      rows(1, 0),
-      event(2, { kind: 'totals', total: data.total({ returned: 2, continue: 'T1' }) }),
-      rows(3, 2),
-    ]);
-  const etcd = { code: 'etcd', sentence: 'Etcd is gone.' } as const;
+  /** A whole page of two rows, and two rows of the next. */
+  function broken(failure: Failure): Run {
+    const { total } = ofTwo({ continue: 'T1' });
+    const bodies = [oneRequest, twoRows(0), { kind: 'totals', total }, twoRows(2)] as const;
+    const end = ofTwo({ requests: 2, returned: 4, continue: '' }, failure);
+    return answered(freshRun('a', emptyQuery, true), bodies, end);
+  }
 
   it('resumes after its last complete page, and reads the partial page again', () => {
-    const broken = afterRefusal(pages(), 'a', etcd);
-    expect(canResume(broken)).toBe(true);
-    expect(broken.resume).toEqual({ token: 'T1', rows: 2 });
-    const resumed = continuedRun(broken, next('resume', 'T1'));
+    expect(canResume(broken(etcd))).toBe(true);
+    expect(broken(etcd)).toMatchObject({ resume: { token: 'T1', rows: 2 }, interrupted: [2] });
+    const resumed = goingOn(broken(etcd), 'resume');
     expect(resumed.rowChunks.flat()).toEqual(data.rows(0, 2));
     expect(resumed).toMatchObject({ rowCount: 2, requestOffset: 1, failure: null });
-    const again = afterEvents(resumed, [
-      rows(0, 2, 'b'),
-      event(1, { kind: 'totals', total: data.total({ returned: 2, continue: 'T2' }) }, 'b'),
-    ]);
+    const again = answered(resumed, [twoRows(2)], ofTwo({ continue: 'T2' }));
     expect(again.rowChunks.flat()).toEqual(data.rows(0, 4));
     expect(again.total).toMatchObject({ returned: 4, fetched: 25_400 });
-    expect(afterRefusal(again, 'b', etcd).resume).toEqual({ token: 'T2', rows: 4 });
+    expect(again).toMatchObject({ resume: { token: 'T2', rows: 4 }, extent: 2 });
   });
 
   it('cuts a chunk that holds rows of two pages', () => {
-    const run = { ...pages(), resume: { token: 'T1', rows: 3 } };
-    const resumed = continuedRun(afterRefusal(run, 'a', etcd), next('resume'));
+    const run = broken(etcd);
+    const record = { ...run.record!, resume: { token: 'T1', rows: 3 } };
+    const resumed = goingOn({ ...run, record }, 'resume');
     expect(resumed.rowChunks.map((chunk) => chunk.length)).toEqual([2, 1]);
   });
 
   it('can resume after Stop, and after a failed next page', () => {
-    expect(canResume(afterRefusal(pages(), 'a', { ...etcd, code: 'cancelled' }))).toBe(true);
-    const first = afterDone(after(fresh(), rows(0, 0)), 'a', data.done());
-    const failed = afterRefusal(continuedRun(first, next('nextPage', 'T')), 'b', etcd);
+    expect(canResume(broken({ ...etcd, code: 'cancelled' }))).toBe(true);
+    const failed = afterRefusal(goingOn(firstPage(), 'nextPage'), 'a+', etcd);
     expect(canResume(failed)).toBe(true);
-    expect(failed.resume).toEqual({ token: 'T', rows: 2 });
+    expect(failed.resume).toEqual({ token: data.total().continue, rows: 2 });
   });
 
   it('cannot resume before its first page, after a 410, or with rows missing', () => {
     expect(canResume(afterRefusal(fresh(), 'a', etcd))).toBe(false);
-    expect(canResume(afterDone(pages(), 'a', data.done({ failure: data.expired })))).toBe(false);
-    expect(canResume({ ...afterRefusal(pages(), 'a', etcd), rowCount: 1 })).toBe(false);
+    expect(canResume(broken(data.expired))).toBe(false);
+    expect(canResume({ ...broken(etcd), rowCount: 1 })).toBe(false);
+  });
+
+  it('must list again only if it was stopped without a token', () => {
+    const stop = { ...etcd, code: 'cancelled' } as const;
+    const inFirstPage = answered(fresh(), [twoRows(0)], ofTwo({ continue: '' }, stop));
+    const afterLastPage = { ...inFirstPage, complete: data.total({ continue: '' }) };
+    const others = [
+      afterLastPage,
+      { ...inFirstPage, past: true },
+      broken(stop),
+      broken(data.expired),
+    ];
+    expect(mustListAgain(inFirstPage)).toBe(true);
+    expect(others.filter(mustListAgain)).toEqual([]);
   });
 });
 
@@ -235,10 +247,8 @@ describe('a sample before a list without a limit', () => {
 });
 
 it('counts the last page of our own run, which has no token', () => {
-  const first = afterDone(fresh(), 'a', data.done());
-  const next = { listId: 'b', continueToken: 'eyJ2', follow: false, cause: 'nextPage' } as const;
-  const last = data.done({ total: data.total({ continue: '' }) });
-  expect(planText(afterDone(continuedRun(first, next), 'b', last))).toContain(' · 2 pages · ');
+  const whole = answered(goingOn(firstPage(), 'nextPage'), [], ofTwo({ continue: '' }));
+  expect(planText(whole)).toContain(' · 2 pages · ');
 });
 
 it('shows the figures of a stopped past run, and no failure', () => {
@@ -252,63 +262,44 @@ it('shows the figures of a stopped past run, and no failure', () => {
 });
 
 describe('the next page', () => {
+  const gone = (): Run => {
+    const expired = ofTwo({ returned: 0, resourceVersion: null }, data.expired);
+    return answered(goingOn(firstPage(), 'nextPage'), [oneRequest], expired);
+  };
+
   it('appends rows, continues the request numbers and sums the totals', () => {
-    const first = afterDone(
-      [event(0, { kind: 'request', request: data.request(1), done: true }), rows(1, 0)].reduce(
-        after,
-        fresh(),
-      ),
-      'a',
-      data.done(),
-    );
-    const second = [
-      event(0, { kind: 'request', request: data.request(1), done: true }, 'b'),
-      rows(1, 2, 'b'),
-    ].reduce(after, continuedRun(first, next('laterSnapshot')));
-    const ended = afterDone(
-      second,
-      'b',
-      data.done({ total: data.total({ resourceVersion: '9' }) }),
-    );
+    const later = goingOn(gone(), 'laterSnapshot');
+    const ended = answered(later, [oneRequest, twoRows(2)], ofTwo({ resourceVersion: '9' }));
     expect(ended.rowCount).toBe(4);
-    expect(ended.requests.map(({ n }) => n)).toEqual([1, 2]);
-    expect(ended.total).toMatchObject({ requests: 14, fetched: 25_400, resourceVersion: '9' });
+    expect(ended.requests.map(({ n }) => n)).toEqual([1, 2, 3]);
+    expect(ended.total).toMatchObject({ requests: 3, fetched: 38_100, resourceVersion: '9' });
     expect(ended.snapshots).toEqual([{ at: 2, revision: '9', before: '84213' }]);
-    const revisionOf = (index: number) => {
-      const row = ended.rowChunks.flat()[index]!;
-      return revisionAt(ended, indexOfRow(ended, row));
-    };
-    expect([0, 1, 2, 3].map(revisionOf)).toEqual(['84213', '84213', '9', '9']);
+    const revisions = ended.rowChunks
+      .flat()
+      .map((row) => revisionAt(ended, indexOfRow(ended, row)));
+    expect(revisions).toEqual(['84213', '84213', '9', '9']);
   });
 
   it('keeps the revision of its rows when the next page fails before its read', () => {
-    const first = afterDone(after(fresh(), rows(0, 0)), 'a', data.done());
-    const failed = afterDone(
-      continuedRun(first, next('nextPage')),
-      'b',
-      data.done({ total: data.total({ resourceVersion: null }), failure: data.expired }),
-    );
-    expect(revisionAt(failed, 0)).toBe('84213');
-    const later = continuedRun(failed, { ...next('laterSnapshot'), listId: 'c' });
-    const total = data.total({ resourceVersion: '9', returned: 2 });
-    const page = [rows(0, 2, 'c'), event(1, { kind: 'totals', total }, 'c')];
-    const running = afterEvents(later, page);
+    expect(revisionAt(gone(), 0)).toBe('84213');
+    const later = goingOn(gone(), 'laterSnapshot');
+    const snapshots = [{ at: 2, revision: '9', before: '84213' }];
+    const total = data.total({ resourceVersion: '9' });
+    const running = after(later, event(0, { kind: 'totals', total, snapshots }, later.listId));
     expect([0, 2].map((index) => revisionAt(running, index))).toEqual(['84213', '9']);
   });
 
   it('uses the new revision when none of the rows of the later one were kept', () => {
-    const first = afterDone(after(fresh(), rows(0, 0)), 'a', data.done());
-    const later = after(continuedRun(first, next('laterSnapshot')), rows(0, 2, 'b'));
-    const failure = { code: 'etcd', sentence: 'Gone.' } as const;
-    const broken = data.done({
-      total: data.total({ resourceVersion: '9', continue: '' }),
-      failure,
-    });
-    const again = continuedRun(afterDone(later, 'b', broken), { ...next('resume'), listId: 'c' });
-    const ended = afterDone(
-      after(again, rows(0, 2, 'c')),
-      'c',
-      data.done({ total: data.total({ resourceVersion: '12' }) }),
+    const later = goingOn(gone(), 'laterSnapshot');
+    const broken = answered(
+      later,
+      [twoRows(2)],
+      ofTwo({ resourceVersion: '9', continue: '' }, etcd),
+    );
+    const ended = answered(
+      goingOn(broken, 'resume'),
+      [twoRows(2)],
+      ofTwo({ resourceVersion: '12' }),
     );
     expect([0, 2].map((index) => revisionAt(ended, index))).toEqual(['84213', '12']);
   });
@@ -381,9 +372,8 @@ describe('the state', () => {
     at: 0,
     listId: 'a',
     query: emptyQuery,
-    follow: false,
+    extent: 1,
     cause: 'fresh',
-    continueToken: '',
   });
 
   it('reports that a page reload stopped the list', () => {
@@ -450,9 +440,8 @@ describe('the state', () => {
       at: 0,
       listId: 'b',
       query: emptyQuery,
-      follow: false,
+      extent: 1,
       cause: 'fresh',
-      continueToken: '',
     });
     const recovered = reduce(again, { type: 'server', recovered: true });
     expect(recovered).toMatchObject({ server: 'up', run: { listId: 'b', phase: 'running' } });

@@ -12,7 +12,7 @@ import {
 } from '../../../../webview/panel/run/pinnedRun';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { runDetails } from '../../../../webview/panel/run/runDetails';
-import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
+import { answered } from '#test/lists/answeredRun';
 import { KEPT_TEXTS, MAX_SAVED_RUN_LENGTH, savedRun } from '../../../../webview/panel/run/savedRun';
 import { readSaved, savedState } from '../../../../webview/panel/savedState';
 import { initialState, reduce } from '../../../../webview/panel/state';
@@ -27,8 +27,7 @@ const query = { ...defaultQuery, labelSelector: 'app=nginx' };
 
 function ran(bodies: ListEvent['body'][], done: ListDone, over: Partial<ListQuery> = {}): Run {
   const started = { ...freshRun('a', { ...query, ...over }, false, 'prod'), at };
-  const events = bodies.map((body, seq) => ({ listId: 'a', seq, body }));
-  return afterDone(afterEvents(started, events), 'a', done);
+  return answered(started, bodies, { ...done, at });
 }
 
 const requestEvent = (...given: Parameters<typeof data.request>) =>
@@ -89,10 +88,9 @@ describe('a pin', () => {
       {
         type: 'run',
         cause: 'fresh',
-        continueToken: '',
         listId: 'b',
         at,
-        follow: false,
+        extent: 1,
         query: { ...query, ...change },
       },
     ).pinned;
@@ -145,14 +143,19 @@ describe('a reload', () => {
 
   it('keeps the number of skipped objects', () => {
     const unreadable = [{ key: '/registry/pods/web/broken', reason: 'damaged' }];
-    const before = ran(data.pageEvents(), data.done({ unreadable, moreUnreadable: 2 }));
+    const before = ran(
+      data.pageEvents(),
+      data.done({ unreadable: [...unreadable, ...unreadable, ...unreadable] }),
+    );
     const { run } = reload(reload(stateOf(before)));
     expect(run).toMatchObject({ skipped: 3, unreadable: [] });
     expect(whyRun(run!)).toMatch(/^Unreadable objects were read and then skipped\./);
   });
 
   it('marks the run and the pin with their times', () => {
-    const { run, pinned } = reload(stateOf(doubling, { ...stream, at: at - 86_400_000 }));
+    const { run, pinned } = reload(
+      stateOf(doubling, { ...stream, record: { ...stream.record!, at: at - 86_400_000 } }),
+    );
     expect(oldFiguresText(run, pinned, at)).toBe(
       'Old figures: read at 14:05. The pinned run was read at 2026-05-31 14:05.',
     );

@@ -188,7 +188,7 @@ describe('worked-out pages', () => {
 
 it('counts no keys before, during or after a list through an API server', () => {
   const connected = reduce(initialState(), { type: 'status', status: onContext() });
-  const begin = { listId: 'a', query, follow: true, cause: 'fresh', continueToken: '' } as const;
+  const begin = { listId: 'a', query, extent: 'all', cause: 'fresh' } as const;
   const run = reduce(connected, { type: 'run', at: 0, ...begin }).run!;
   expect(planText(run)).toBe('… → 0 pods · so far…');
   const body = { kind: 'page', page: page(1), done: true } as const;

@@ -8,7 +8,14 @@ import type { QueryCommands } from '#protocol/model';
 import type { ShownTable } from '../../export/exporters';
 import { listToCopy } from '../../export/listToCopy';
 import { hasCommand } from '../../export/outputs';
-import { hasNextPage, isCutOff, isElsewhere, listsEveryKind, type Run } from '../../run/run';
+import {
+  hasNextPage,
+  isCutOff,
+  isElsewhere,
+  listsEveryKind,
+  mustListAgain,
+  type Run,
+} from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
 import type { PanelState } from '../../panelState';
 import { nameOf } from '../../state';
@@ -62,6 +69,7 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
   const elsewhere = isElsewhere(run, status);
   const isLast = !hasNextPage(run, status, watch);
   const mayFetchAll = !isLast || (isCutOff(run) && !elsewhere);
+  const listsAgain = mayFetchAll && mustListAgain(run);
   const isUncounted = !isLast && selectorsOf(run).length > 0;
   const count = watch.rows
     ? rowCountText(watch.rows.length, 0, false, mayLackRows(run))
@@ -91,9 +99,11 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
         {freshnessText(state)}
       </span>
       <div class="footer-actions">
-        {!listsEveryKind(run) && <NextPage controller={controller} disabled={isLast} />}
+        {!listsEveryKind(run) && (
+          <NextPage controller={controller} disabled={isLast} listsAgain={listsAgain} />
+        )}
         <Button disabled={!mayFetchAll} onClick={() => void controller.lists.fetchAllPages()}>
-          Fetch all pages
+          {listsAgain ? 'List all again' : 'Fetch all pages'}
         </Button>
         <Menu text="Copy" side="above at-end" entries={copyEntries} />
         <Menu text="Export" side="above at-end" entries={exportEntries} />

@@ -6,16 +6,19 @@ import { Button } from '../../toolkit';
 interface NextPageProps {
   readonly controller: Controller;
   readonly disabled: boolean;
+  /** The run has no token, so its first page comes next. */
+  readonly listsAgain?: boolean;
 }
 
-export function NextPage({ controller, disabled }: NextPageProps): VNode {
+export function NextPage({ controller, disabled, listsAgain }: NextPageProps): VNode {
+  const text = listsAgain ? 'List again' : 'Next page';
   return (
     <Button
-      title="Next page (Alt+PageDown)"
+      title={`${text} (Alt+PageDown)`}
       disabled={disabled}
       onClick={() => controller.lists.nextPage()}
     >
-      Next page
+      {text}
     </Button>
   );
 }

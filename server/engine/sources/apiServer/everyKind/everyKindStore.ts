@@ -54,6 +54,15 @@ export class EveryKindStore implements PageStore<StoredValue> {
 
   async getList(_options: ListOptions, hooks: ListHooks<StoredValue> = {}): Promise<Page> {
     this.startedAt = this.server.clock.monotonic();
+    const { beforeRequest } = hooks;
+    if (beforeRequest) {
+      this.reader.beforeRequest = () => {
+        // The hook may decide by the bytes so far.
+        this.report(false);
+        return beforeRequest();
+      };
+    }
+
     try {
       return { ...EMPTY_PAGE, kinds: await this.search(hooks) };
     } finally {

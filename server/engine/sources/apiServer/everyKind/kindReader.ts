@@ -24,6 +24,7 @@ export class KindReader {
   bytes = 0;
   /** The objects that came with more than their metadata. */
   wholeObjects = 0;
+  beforeRequest: (() => Promise<void>) | undefined;
   private readonly silentGroups = new Map<string, ClusterError>();
   private readonly outages = new OutageCheck((kind) => this.listOne(kind));
 
@@ -95,6 +96,7 @@ export class KindReader {
     options: Parameters<GetPath>[1],
     onArrival: (length: number) => void,
   ): AsyncGenerator<string> {
+    await this.beforeRequest?.();
     this.requests++;
 
     // The client tries again after a reset, or the 429 of a server that fills a watch cache.

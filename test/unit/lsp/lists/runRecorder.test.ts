@@ -1,0 +1,74 @@
+/** The record of a run. `test/webview/pure/run/run.test.ts` has how it goes on after Stop and 410 Gone. */
+import { expect, it } from 'vitest';
+import { RunRecorder } from '#lsp/lists/runRecorder';
+import { toHistoryEntry, toRunRecord } from '#protocol/costs/storedRun';
+import { maxRequests } from '#protocol/messages/keptRequests';
+import type { ListParams, RequestEntry } from '#protocol/model';
+import { query, total } from '../../client/support';
+
+const stopped = { code: 'cancelled', sentence: 'Stopped.' } as const;
+
+function recorder(over: Partial<ListParams> = {}, at = 1): RunRecorder {
+  const params = { listId: 'a', query, follow: false, confirmed: false, ...over };
+  const run = new RunRecorder(params, { at, connection: `at ${at}` });
+  run.beginList();
+  return run;
+}
+
+function endOnePage(run: RunRecorder, token = 'T') {
+  run.endPage({ ...total, continue: token });
+  run.endList({ ...total, continue: token }, false);
+  return run.end(undefined);
+}
+
+it('counts the bytes of all replies, and keeps the first and the last requests', () => {
+  const run = recorder();
+  for (let n = 1; n <= maxRequests + 50; n++) {
+    for (const isDone of [false, true]) run.addRequest({ n, bytes: 1000 } as RequestEntry, isDone);
+  }
+  const { bytes, requests } = endOnePage(run);
+  expect(bytes).toBe((maxRequests + 50) * 1000);
+  expect([requests.length, requests[0]?.n, requests.at(-1)?.n]).toEqual([
+    maxRequests,
+    1,
+    maxRequests + 50,
+  ]);
+});
+
+it('keeps the time, the name, the notes and the skipped objects of a run that goes on', () => {
+  const read = (run: RunRecorder) => {
+    run.addNote('of each page');
+    run.addNote('reading', { isProgress: true });
+    run.addNote('mixed', { mixesRevisions: true });
+    run.addUnreadable([{ key: '/a', reason: 'damaged' }]);
+    return endOnePage(run);
+  };
+  const first = read(recorder());
+  const second = read(recorder({ more: { run: first } }, 2));
+  const notes = { notes: ['of each page'], revisionsNote: 'mixed' };
+  const kept = { at: 1, connection: 'at 1', skipped: 2, extent: 2, isContinued: true, ...notes };
+  expect(first).not.toHaveProperty('isContinued');
+  expect(second).toMatchObject(kept);
+  expect(toRunRecord(toHistoryEntry(second))).toMatchObject({
+    ...kept,
+    pagesRead: 2,
+    unreadable: [],
+  });
+});
+
+it.each([false, true])(
+  'refuses to go on without a token, at the latest revision: %s',
+  (atLatest) => {
+    const run = endOnePage(recorder(), '');
+    expect(() => recorder({ more: { run, atLatest } })).toThrow('no token');
+  },
+);
+
+it.each([
+  ['', 3],
+  ['text', 1],
+])('repeats three stopped pages with few rows and the text %j as %i', (contains, extent) => {
+  const run = recorder({ follow: true, query: { ...query, limit: '100', contains } });
+  for (const token of ['A', 'B', 'C']) run.endPage({ ...total, returned: 7, continue: token });
+  expect(run.end(stopped).extent).toBe(extent);
+});
