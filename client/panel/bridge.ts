@@ -38,6 +38,8 @@ import { ColumnChoices } from './columnChoices';
 import { History } from './history';
 import { keepLastQuery, keptView, readLastQuery } from './lastQuery';
 
+const pinKey = 'etcdList.pin';
+
 type Params<M extends keyof PanelRequests> = PanelRequests[M]['params'];
 
 /** What only VS Code can do. */
@@ -85,7 +87,7 @@ export interface BridgeSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
   readonly connections: Connections;
-  /** Keeps the history and the last query of the workspace. */
+  /** Keeps the history, the last query and the pin of the workspace. */
   readonly memory: Memory;
   /** Keeps what is the same in all workspaces. */
   readonly everywhere: Memory;
@@ -238,6 +240,10 @@ export class Bridge {
       checkMatches: ask('etcdList/checkMatches'),
       completeSelector: ask('etcdList/completeSelector'),
       keepQuery: (kept) => keepLastQuery(memory, kept).then(nothing),
+      keepPin: async ({ pin }) => {
+        await memory.update(pinKey, pin);
+        return null;
+      },
       keepView: ({ listId, view }) =>
         this.record((history) => history.update(listId, { view: keptView(view) })).then(nothing),
       pastedRequest: ask('etcdList/pastedRequest'),
@@ -316,6 +322,7 @@ export class Bridge {
       watchCaches: lsp.watchCaches,
       columnChoices: this.columnChoices.all(),
       keptQuery: readLastQuery(this.setup.memory),
+      keptPin: this.setup.memory.get(pinKey),
     });
   }
 

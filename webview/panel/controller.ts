@@ -14,6 +14,7 @@ import { RowActions } from './rows/rowActions';
 import { Trail } from './rows/trail';
 import { ListRunner } from './run/listRunner';
 import { hasEnded, isRunning, type Run } from './run/run';
+import { pinToKeep } from './savedState';
 import type { Store } from './store';
 import { TokenInspector } from './tokens/inspector';
 import { Watcher } from './watch/watcher';
@@ -58,6 +59,7 @@ export class Controller {
     store.subscribe((state, previous) => {
       if (previous?.ready) this.refreshAfterChange(state, previous);
       if (state.ready) this.keepQuery(state, previous);
+      if (state.ready) this.keepPin(state, previous);
       if (previous) this.keepView(state, previous);
     });
   }
@@ -66,6 +68,13 @@ export class Controller {
     if (previous?.ready && query === previous.query && example === previous.example) return;
 
     this.rpc.call('keepQuery', { query, example }).catch(() => undefined);
+  }
+
+  private keepPin(state: PanelState, previous: PanelState | null): void {
+    const keptBefore = previous?.ready ? previous.pinned : null;
+    if (state.pinned === keptBefore) return;
+
+    this.rpc.call('keepPin', { pin: pinToKeep(state) }).catch(() => undefined);
   }
 
   /** Sends the filter and the sort to the run's entry in the history, which exists once it has ended. */

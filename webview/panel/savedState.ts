@@ -70,6 +70,25 @@ export function restoredRuns(saved?: SavedState): Pick<PanelState, 'run' | 'pinn
   return { run, pinned: figuresOf(isSame ? run : restoredRun(saved.pinned)) };
 }
 
+/** The pin, which outlives the panel's tab. */
+const KeptPin = record({ run: SavedRun, isAutomatic: flag });
+
+/** Undefined without a pin, or if it is too large to store. */
+export function pinToKeep({
+  pinned,
+  isPinAutomatic,
+}: PanelState): TypeOf<typeof KeptPin> | undefined {
+  const run = savedRun(pinned?.run ?? null);
+  return run && { run, isAutomatic: isPinAutomatic };
+}
+
+/** Gives a panel that has no pin that of the last panel. */
+export function withKeptPin(state: PanelState, kept: unknown): PanelState {
+  const pin = valueIfValid(KeptPin, kept);
+  if (state.pinned || !pin) return state;
+  return { ...state, pinned: figuresOf(restoredRun(pin.run)), isPinAutomatic: pin.isAutomatic };
+}
+
 /** A saved run without its filter and sort, which a pin does not keep. */
 const figuresJson = (saved: SavedRun | undefined): string =>
   JSON.stringify({ ...saved, entry: { ...saved?.entry, view: undefined } });

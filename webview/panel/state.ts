@@ -32,7 +32,7 @@ import {
 } from './run/run';
 import { afterRename, withAddresses } from './run/afterRename';
 import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
-import { restoredRuns, type SavedState } from './savedState';
+import { restoredRuns, withKeptPin, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
 import { intendedByEntry, isGone, isOpen, type IntendedSource } from './query/sourceChoices';
 import { nothingExplained, reduceExplain, type ExplainMessage } from './explain/explainState';
@@ -272,8 +272,8 @@ const interrupted: Failure = {
 };
 
 function afterStart(restored: PanelState, given: PanelStart): PanelState {
-  const { interrupted: isCut, keptQuery, formerNames: _, ...start } = given;
-  const state = withAddresses(restored, given);
+  const { interrupted: isCut, keptQuery, keptPin, formerNames: _, ...start } = given;
+  const state = withAddresses(withKeptPin(restored, keptPin), given);
   const query = queryAtStart(state.query, keptQuery, start.status);
   const trouble = isCut ? interrupted : null;
   const intended = afterChoice(state.intended, start.status);

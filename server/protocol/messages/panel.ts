@@ -70,6 +70,8 @@ export interface PanelStart {
   readonly columnChoices: Readonly<Record<string, ColumnChoice>>;
   /** What the query bar held last in this workspace. */
   readonly keptQuery?: KeptQuery | undefined;
+  /** What `keepPin` stored last in this workspace. The page validates it. */
+  readonly keptPin?: unknown;
 }
 
 export type ExportFormat = 'csv' | 'json' | 'ndjson' | 'receipt';
@@ -107,6 +109,8 @@ export interface PanelRequests {
   completeSelector: { params: SelectorPosition; result: SelectorCompletions };
   /** Keeps the query for the next panel of this workspace. */
   keepQuery: { params: KeptQuery; result: null };
+  /** Keeps the pinned run for the next panel of this workspace, in the form that the page gives it. */
+  keepPin: { params: { readonly pin: object | undefined }; result: null };
   /** Adds the filter and the sort of a list that has ended to its entry in the history. */
   keepView: { params: { readonly listId: string; readonly view: StoredView }; result: null };
   /** Before a read without a limit: count, then ask. */

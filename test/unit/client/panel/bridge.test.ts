@@ -388,7 +388,9 @@ it('opens the guide to cheaper lists', async () => {
 });
 
 it("stores a list's filter and sort with its entry, but no filter with a credential", async () => {
-  const { ask, history } = await setup(new FakeServer({ 'etcdList/list': () => done({ listId: 'a' }) }));
+  const { ask, history } = await setup(
+    new FakeServer({ 'etcdList/list': () => done({ listId: 'a' }) }),
+  );
   const sort = { column: 'name', descending: true };
   await ask('list', list('a'));
   await ask('keepView', { listId: 'a', view: { filter: 'web', sort } });
@@ -410,6 +412,12 @@ it("replaces a continued run's entry, and gives it only the plan of its last lis
   expect(history.entries().map(({ etcdCost }) => etcdCost)).toEqual([undefined]);
   await ask('etcdCost', { listId: 'b' });
   expect(history.entries()).toMatchObject([{ listId: 'b', etcdCost: { lists: [] } }]);
+});
+
+it('gives the next page the pin that the last one kept', async () => {
+  const { ask } = await setup(new FakeServer({}));
+  await ask('keepPin', { pin: { isAutomatic: false } });
+  expect(await ask('ready', null)).toMatchObject({ keptPin: { isAutomatic: false } });
 });
 
 it('sends the page the whole list that it is to repeat', async () => {
