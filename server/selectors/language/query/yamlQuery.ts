@@ -398,8 +398,6 @@ function wordInValue(
 
     // Without quotes, YAML reads a reference as a mapping. Its completion adds them.
     const isReference = field.name === 'continue' && typed.startsWith('{');
-    if (!isReference && !/^\w*$/.test(typed)) continue;
-
     const rest = isReference ? splitLineAt(source, offset).behind.trimEnd() : '';
     return valueWord(field, verbatimText(typed + rest, offset - typed.length, 'yaml'));
   }

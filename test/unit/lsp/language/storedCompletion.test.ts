@@ -30,6 +30,7 @@ async function completeAt(marked: string, stored: StoredLabels = storedIn(indexO
   );
   return {
     isIncomplete,
+    written: items[0]?.textEdit?.newText,
     afterTab: TextDocument.applyEdits(
       document,
       items.slice(0, 1).map((it) => it.textEdit as TextEdit),
@@ -142,6 +143,7 @@ it.each([
   ['list pods --continue={|}', 'list pods --continue={{first.continue}}'],
   ['list pods --continue={{|', 'list pods --continue={{first.continue}}'],
   ['list pods --continue={{f|.continue}}', 'list pods --continue={{first.continue}}'],
+  ['list pods --continue={{"f|"', 'list pods --continue={{"f"'],
   ['list pods --continue=|}}', 'list pods --continue=}}'],
   ['list pods --continue={{|other.continue}}', 'list pods --continue={{other.continue}}'],
   ['continue: {{|}} ', "continue: '{{first.continue}}' "],
@@ -154,4 +156,9 @@ it.each([
     : '# @name first\nlist pods\n###\n';
   const { afterTab } = await completeAt(above + line);
   expect(afterTab).toBe(above + wanted);
+});
+
+it('leaves out the braces that follow the cursor, and so replaces nothing there', async () => {
+  const { written } = await completeAt('# @name a\nlist pods\n###\nlist pods --continue={{|}}');
+  expect(written).toBe('{{a.continue');
 });

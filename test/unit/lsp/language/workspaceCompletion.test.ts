@@ -662,7 +662,7 @@ describe('a JSON manifest', () => {
 
   it.each([
     json('"app": sh|x'),
-    '{"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization", "patches": [{"target": {"labelSelector": |}}]}',
+    '{"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"command": ["kubectl", "get", "pods", "-l", app=|]}]}}',
   ])('gets no offer that cannot bring its quotes: %s', async (text) => {
     const stored = storedIn(indexOf([{ labels: { app: 'shop' } }]));
     expect((await completeAt(text, { ...shopBeside, stored })).first).toMatchObject(HIDDEN_ROW);
