@@ -10,7 +10,7 @@ export const SETTING_REMEDIES: Remedies = {
   findResource: 'the view LIST Explorer shows the resources of the open connection',
   addNamespace: 'write the namespace',
   inNamespace: (namespace) => namespace,
-  tryEveryKind: 'run "etcd-list get /registry/" with --yes',
+  tryEveryKind: 'press "Try all kinds" in the panel',
   findDeleted: '"Show deleted objects" on its resource may still show it',
   resourceVersion: 'resourceVersion',
   inspectToken: 'look at this one in the token inspector',

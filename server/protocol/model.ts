@@ -523,5 +523,7 @@ export const ListParams = record({
   cells: v.exactOptional(flag),
   /** Reads an API server's `/metrics` before and after the list. */
   serverCounters: v.optional(flag),
+  /** A list of every kind goes on although the everyday kinds are refused. */
+  triesEveryKind: v.optional(flag),
 });
 export type ListParams = TypeOf<typeof ListParams>;

@@ -55,5 +55,5 @@ export function describeOwnReads({ samples, refusedStreams = 0, cacheFill }: Own
 
 function samplesText({ requests, keys, bytes, durationMs }: SampleCost): string {
   const cost = [counted(keys, 'key'), bytesText(bytes), duration(durationMs)].join(', ');
-  return `${counted(requests, 'request')} to estimate the size first (${cost})`;
+  return `${counted(requests, 'request')} to plan the read (${cost})`;
 }

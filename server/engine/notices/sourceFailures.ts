@@ -139,7 +139,8 @@ export function clusterFailure(error: ClusterError, remedies: Remedies): Failure
   if (error instanceof UntriedKindsError) {
     const failure = clusterFailure(error.refusal, remedies);
     const untried = `Everyday kinds, such as Pods and Services, were all refused, so the other kinds were not tried. To try them, ${remedies.tryEveryKind}`;
-    return { ...failure, text: `${failure.text.replace(/\.$/, '')}. ${untried}` };
+    const text = `${failure.text.replace(/\.$/, '')}. ${untried}`;
+    return { ...failure, text, hasUntriedKinds: true };
   }
 
   if (!(error instanceof StatusError)) {

@@ -1,10 +1,12 @@
 /** Estimates what a list reads up to its end. The first objects say nothing of the others, so it looks at several places. */
 import { concatBytes, prefixEnd, prefixStart, utf8 } from '#common/cluster/bytes';
 import { sum } from '#common/collections/sum';
+import { sideBySide } from '#common/time/sideBySide';
 import { isEtcdError, undefinedIfDenied } from '#engine/etcd/errors';
 import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
 import { nextOptions, withLimit, type ListPage, type PageStore } from '#engine/lists/pages';
 import type { PreparedList } from '#engine/lists/prepare';
+import { findNamespaceRanges } from '#engine/lists/targets/namespaceRanges';
 import type { StoredValue } from '#engine/lists/targets/target';
 import { findSplitKeys, type Ranker } from '#engine/samples/samplePlaces';
 import type { SampleShape } from '#engine/samples/sampleRange';
@@ -21,6 +23,7 @@ export interface ListSize {
 
 const SPREAD: Partial<SampleShape> = { objects: 32, places: 9, probes: 12 };
 const FIRST_KEYS: Partial<SampleShape> = { objects: 8, places: 1, probes: 0 };
+const FEW_PLACES: Partial<SampleShape> = { objects: 4, places: 3, probes: 6 };
 /** The sample before a read without a limit starts no request beyond this. */
 const MAX_SAMPLE_BYTES = 2e6;
 
@@ -71,6 +74,14 @@ export async function unlimitedListSize(
     ...(await sizeWithin(inUse, list, { firstPage: 1, maxBytes: MAX_SAMPLE_BYTES })),
     inUse,
   };
+}
+
+/** Measures one namespace below the storage root, whose list reads only that namespace's ranges. */
+export async function namespaceListSize(list: StoredRange, namespace: string): Promise<ListSize> {
+  const { spans } = await findNamespaceRanges(list, list.keyPrefix, namespace);
+  const sample = { ...FEW_PLACES, firstPage: 1, maxBytes: MAX_SAMPLE_BYTES };
+  const sizes = await sideBySide(spans, (span) => sampleSize({ ...list, ...span, sample }));
+  return { keys: sum(sizes.map(({ keys }) => keys)), bytes: sum(sizes.map(({ bytes }) => bytes)) };
 }
 
 async function readSizeInUse({ etcd, signal }: StoredRange): Promise<number> {

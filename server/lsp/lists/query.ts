@@ -1,12 +1,10 @@
 /** Converts the query bar's inputs to a list request. */
-import { isEveryKind } from '#common/text/keyPrefix';
 import { plainMessage } from '#engine/notices/failureText';
 import { parseInt64, unescapeFieldValue } from '#engine/kube/selectors/index';
 import { namespaceForToken } from '#engine/lists/namespaceField';
 import { activeFilters, READ_MODES, withName, type ListRequest } from '#engine/lists/request';
 import type { ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
-import type { OpenConnection } from '../connections/openConnection';
 import { badRequest } from '../failures';
 
 /** Converts the query bar's texts into the engine's request. Throws `FailureError` if the limit is not a number. */
@@ -20,10 +18,6 @@ export function toListRequest(query: ListQuery, toEnd = false): ListRequest {
   };
   return withName(request, queriedObjectName(query));
 }
-
-/** Whether the open source is a context, and lists each kind in turn for this query. */
-export const asksEachKind = (query: ListQuery, connection: OpenConnection | undefined): boolean =>
-  connection?.id.kind === 'context' && isEveryKind(query);
 
 /** The query at the position of a later page. A token has its own revision. */
 export function queryAtToken(query: ListQuery, continueToken: string): ListQuery {

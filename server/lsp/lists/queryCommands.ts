@@ -1,5 +1,6 @@
 /** Handles `etcdList/commands`. Reads a custom resource's definition if there is a connection. */
 import { listForTarget } from '#engine/lists/prepare';
+import { asksEachKind } from '#protocol/connections/sources';
 import type { ListQuery, QueryCommands } from '#protocol/model';
 import type { ListTarget } from '#engine/lists/targets/target';
 import { commandTexts, withoutNamespace } from './commandTexts';
@@ -7,7 +8,7 @@ import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
-import { asksEachKind, toListRequest } from './query';
+import { toListRequest } from './query';
 import type { Router } from '../router';
 
 export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
@@ -60,7 +61,7 @@ async function findQueryTarget(
   current: OpenConnection | undefined,
   signal: AbortSignal,
 ): Promise<ListTarget> {
-  if (current !== undefined && !asksEachKind(query, current)) {
+  if (current !== undefined && !asksEachKind(query, current.source)) {
     return current.source.findTarget(query, { signal, notice: () => undefined });
   }
 

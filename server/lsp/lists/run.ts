@@ -1,6 +1,7 @@
 /** Handles `etcdList/list`: reads a run's pages, sends events meanwhile, and answers with the run's record. */
 import type { Clock } from '#common/time/clock';
 import { counted } from '#common/text/numbers';
+import { asksEachKind } from '#protocol/connections/sources';
 import type { ListDone, ListParams, Taken } from '#protocol/model';
 import type { OpenConnection } from '../connections/openConnection';
 import { badRequest, isEtcdFailure } from '../failures';
@@ -10,7 +11,6 @@ import { RecentLists, type ChangedObjects } from './changedObjects';
 import { EtcdCosts } from './etcdCosts';
 import { describeListFailure, list, type ListDeps, type OpenRun } from './list';
 import { ListEventSender, type SendEvents } from './listEventSender';
-import { asksEachKind } from './query';
 import type { Questions } from './readGuard';
 import { RunRecorder } from './runRecorder';
 
@@ -127,7 +127,8 @@ function rowReporter(progress: Progress | undefined, clock: Clock) {
 function keepForWatch(params: ListParams, connection: OpenConnection): ChangedObjects | undefined {
   const isOfPanel = params.silent !== true;
   const canWatch =
-    connection.source.cannot.changes === undefined && !asksEachKind(params.query, connection);
+    connection.source.cannot.changes === undefined &&
+    !asksEachKind(params.query, connection.source);
   if (!isOfPanel || !canWatch) return undefined;
 
   connection.listed ??= new RecentLists();

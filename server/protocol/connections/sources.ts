@@ -1,5 +1,6 @@
 /** What the language server can connect to, and what each kind of source cannot do. */
 import * as v from 'valibot';
+import { isEveryKind } from '#common/text/keyPrefix';
 import { ContextName, KubeconfigPath } from './contexts';
 import { flag, oneOf, record, text, type TypeOf } from '../messages/schema';
 
@@ -67,6 +68,12 @@ export type Ability =
 
 /** For each ability that a source lacks, the reason. It starts in lower case and has no full stop. */
 export type Cannot = Readonly<Partial<Record<Ability, string>>>;
+
+/** Whether this is a list of every kind on a context, which has no keys and so lists each kind in turn. */
+export const asksEachKind = (
+  list: { readonly resource: string },
+  source: { readonly cannot: Cannot } | undefined,
+): boolean => source?.cannot.keys !== undefined && isEveryKind(list);
 
 export const ConnectContextParams = record({
   context: ContextName,

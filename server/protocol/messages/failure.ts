@@ -45,6 +45,8 @@ export const Failure = record({
   otherRoots: v.exactOptional(texts(10_000)),
   /** Offered after a 403 for a list of all namespaces. */
   contextNamespace: v.exactOptional(text()),
+  /** A list of every kind has stopped early, and `triesEveryKind` lets it go on. */
+  hasUntriedKinds: v.exactOptional(flag),
   /** A part of the snapshot can be read with `skipsDamage`. */
   canSkipDamage: v.exactOptional(flag),
   /** The kubeconfig no longer has the cluster of the open connection. */

@@ -258,7 +258,7 @@ describe('the text receipt', () => {
     expect(notes[0]).toMatch(/ {2}sample, not counted$/);
     expect(notes.slice(3)).toEqual([
       '1 request · 7.0 kB · 300 ms · revision 84213',
-      'not counted: 1 request to estimate the size first (100 keys, 2.0 kB, 12 ms) and 1 to check for RangeStream',
+      'not counted: 1 request to plan the read (100 keys, 2.0 kB, 12 ms) and 1 to check for RangeStream',
     ]);
   });
 

@@ -39,6 +39,24 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
     await panel.says('Name a resource to explain it.');
   });
 
+  it('offers to try all kinds after the everyday ones were refused', async () => {
+    const panel = await openPanel(browser, {
+      prepare: (host) => serveEveryKind(host, [FORBIDDEN]),
+    });
+    const { list } = panel.host;
+    const failure = { code: 'etcd', sentence: 'Not tried.', hasUntriedKinds: true } as const;
+    panel.host.list = () =>
+      Promise.resolve({ ...servedDone({ returned: 0, continue: '' }), failure });
+    await panel.textbox('resource').fill('/registry/');
+    await panel.run();
+    await panel.says('Not tried.');
+    panel.host.list = list;
+    await panel.button('Try all kinds').click();
+
+    await panel.says('5 of 7 kinds were not fully searched');
+    expect(panel.host.called('list')[1]).toMatchObject({ triesEveryKind: true });
+  });
+
   it('shows how many kinds are done, also after Stop', async () => {
     const panel = await openPanel(browser, { prepare: (host) => serveEveryKind(host, []) });
     panel.host.list = async (_, emit, stopped) => {

@@ -1,10 +1,9 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
-import { isEveryKind } from '#common/text/keyPrefix';
 import { appliedFilters, byFilter, FILTERS } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/queries/check';
 import type { Extent } from '#protocol/queries/panelList';
 import { defaultQuery, type ListQuery, type ResourceEntry } from '#protocol/model';
-import type { Ability } from '#protocol/connections/sources';
+import { asksEachKind, type Ability } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 
 export const emptyQuery: ListQuery = {
@@ -70,7 +69,7 @@ export const lacks = (status: ConnectionStatus, ability: Ability): boolean =>
  */
 export function firstExtent(query: ListQuery, status: ConnectionStatus): Extent {
   const isNarrow = query.namespace !== '' && appliedFilters(query).length > 0;
-  const isOfAllKinds = lacks(status, 'keys') && isEveryKind(query);
+  const isOfAllKinds = status.state === 'connected' && asksEachKind(query, status);
   return isOfAllKinds && isNarrow && query.limit === defaultQuery.limit ? 'all' : 1;
 }
 

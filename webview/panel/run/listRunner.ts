@@ -51,6 +51,8 @@ export class ListRunner {
   private listing = new CancellationTokenSource();
   /** Grows whenever a run is abandoned or replaced, so that its late results can be ignored. */
   private runs = 0;
+  /** The query for which the user pressed Try all kinds. Fetch all pages lists it again. */
+  private triedInFull: ListQuery | undefined;
   private readonly session = crypto.randomUUID();
 
   constructor(
@@ -119,6 +121,16 @@ export class ListRunner {
 
     const list = { ...this.trail.listOf(run), query: { ...run.query } };
     await this.checkThenList({ ...list, ...FRESH, serverCounters: true });
+  }
+
+  /** Runs the shown list of every kind again, and goes on although the everyday kinds are refused. */
+  async tryEveryKind(): Promise<void> {
+    const { run } = this.store.state;
+    if (!run || !this.requireConnection()) return;
+
+    const list = { ...this.trail.listOf(run), query: { ...run.query } };
+    this.triedInFull = list.query;
+    await this.checkThenList({ ...list, ...FRESH });
   }
 
   /** Hands the run's record back to the language server, which reads on from there. */
@@ -246,7 +258,8 @@ export class ListRunner {
       const how = { ...clearance, acknowledged: true, cells: true, asks: true, serverCounters };
       const pages = extent === 'all' || extent === 1 ? undefined : extent;
       const params = { listId, query, more, follow: extent === 'all', pages, handle, ...how };
-      const done = await this.rpc.call('list', params, this.listing.token);
+      const consent = query === this.triedInFull && { triesEveryKind: true };
+      const done = await this.rpc.call('list', { ...params, ...consent }, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
       const { run } = this.store.state;
       if (run?.listId !== listId) return;

@@ -8,9 +8,12 @@ import { listOnAnySource, query, rowsOf, useServer } from '#test/processes/lspCl
 const server = useServer();
 const resource = '/registry/';
 
-async function connect() {
+async function connect(refused = ['secrets']) {
   const objects = [object('v1 ConfigMap', 'env'), deployment('web', { app: 'web' })];
-  const { kubeconfig, requests } = await startFakeCluster(objects, { secrets: 403 });
+  const { kubeconfig, requests } = await startFakeCluster(
+    objects,
+    Object.fromEntries(refused.map((name) => [name, 403])),
+  );
   vi.stubEnv('KUBECONFIG', kubeconfig);
   onTestFinished(() => void vi.unstubAllEnvs());
   const client = await server.start();
@@ -37,6 +40,17 @@ it('offers the list for `all`, and marks only what a context refuses', async () 
   expect(await wrongFields({ resource: '/registry/pods/', resourceVersion: '7' })).toEqual([
     'resource',
   ]);
+});
+
+it('offers the other kinds after the everyday ones are refused, and then lists them', async () => {
+  const { client } = await connect(['pods', 'services', 'configmaps', 'deployments']);
+  const list = { resource, namespace: 'shop' };
+  const { failure } = await listOnAnySource(client, list);
+  expect(failure).toMatchObject({ status: 403, hasUntriedKinds: true });
+  expect(failure?.sentence).toContain('press "Try all kinds"');
+
+  const { total } = await listOnAnySource(client, list, { triesEveryKind: true });
+  expect(kindsIn(total)?.gaps).toMatchObject([{ why: 'forbidden', kinds: { length: 4 } }]);
 });
 
 it('sends rows with their kind and group, the gaps, and a command', async () => {

@@ -36,6 +36,14 @@ async function recorded(pods: number, byteBudgetMiB?: number, largePods = 0) {
 const bytesIn = ({ calls }: Awaited<ReturnType<typeof startRecordingProxy>>): number =>
   sum(calls.flatMap(({ replyLengths }) => replyLengths));
 
+it('measures only the namespace of a list of the whole root', async () => {
+  const { proxy, client } = await recorded(1000, 64, 20);
+  const list = query({ resource: '/registry/', namespace: 'a', limit: '' });
+  const { keys, bytes } = await client.request('etcdList/measure', list);
+  expect([keys, Math.round(bytes / 100_000)]).toEqual(['500', 5]);
+  expect(bytesIn(proxy)).toBeLessThan(20_000);
+});
+
 it('measures an unlimited list in a small database with a count and two small reads', async () => {
   const { proxy, client } = await recorded(1000, 8);
   const all = await client.request('etcdList/measure', query({ limit: '', readMode: 'pages' }));

@@ -42,12 +42,15 @@ async function listed(gaps: readonly KindsGap[], over: Partial<ListQuery> = {}, 
   return { controller, host, state: store.state, run: store.state.run! };
 }
 
-it.each([{ contains: 'db' }, { limit: '' }])('neither measures nor asks in advance for %j', async (over) => {
-  const { host } = await listed([], over, false);
-  const count = (method: Parameters<typeof host.called>[0]) => host.called(method).length;
-  expect(count('list')).toBe(1);
-  expect(count('measure') + count('confirmUnlimited') + count('etcdCost')).toBe(0);
-});
+it.each([{ contains: 'db' }, { limit: '' }])(
+  'neither measures nor asks in advance for %j',
+  async (over) => {
+    const { host } = await listed([], over, false);
+    const count = (method: Parameters<typeof host.called>[0]) => host.called(method).length;
+    expect(count('list')).toBe(1);
+    expect(count('measure') + count('confirmUnlimited') + count('etcdCost')).toBe(0);
+  },
+);
 
 it('reads past the default limit only for a selector in one namespace of a context', async () => {
   const narrow = { ...emptyQuery, resource, namespace: 'shop', labelSelector: 'a=b' };
@@ -72,6 +75,15 @@ it('lists again for Fetch all pages, and has no next page even after Stop', asyn
   expect(isCutOff(stopped)).toBe(true);
   expect(hasNextPage(stopped, state.status, state.watch)).toBe(false);
   expect(isCutOff((await listed([FORBIDDEN])).run)).toBe(false);
+});
+
+it('tries all kinds also for Fetch all pages, but not for the next Run', async () => {
+  const { controller, host } = await listed([{ ...FORBIDDEN, why: 'limit' }]);
+  await controller.lists.tryEveryKind();
+  await controller.lists.fetchAllPages();
+  await controller.lists.run({ resource });
+  const consents = host.called('list').map((params) => 'triesEveryKind' in (params as object));
+  expect(consents).toEqual([false, true, true, false]);
 });
 
 it('is complete without a gap, and counts each request once', async () => {

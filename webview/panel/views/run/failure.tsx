@@ -64,10 +64,17 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
     namespace !== undefined && isHere
       ? [again(`List in ${cellText(namespace)}`, { ...firstPage, namespace })]
       : [];
+  if (failure.hasUntriedKinds && isHere) offered.push(tryAllAction(controller));
   if (failure.replacedSnapshot) return [reopenAction(controller, failure.replacedSnapshot, true)];
   if (failure.mustConnectAgain) return [chooseAction(controller), again('Run again')];
   return [...offered, ...actions[failure.code](), ...settingActions(controller, failure.sentence)];
 }
+
+const tryAllAction = (controller: Controller): Action => ({
+  text: 'Try all kinds',
+  tooltip: "Each forbidden kind leaves a 403 in the cluster's audit log",
+  act: () => void controller.lists.tryEveryKind(),
+});
 
 /** Offers to enter a user if the list failed for lack of one. The button connects again, which asks for it. */
 function loginActions(controller: Controller, run: Run, { needs }: Failure): readonly Action[] {
