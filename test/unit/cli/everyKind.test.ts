@@ -337,6 +337,17 @@ describe('a dead version of a group', () => {
     expect([code, lines]).toEqual([0, ['ledger.red.example.com/pr-9']]);
   });
 
+  it("fails a group of Kubernetes' own, since one server has all its versions", async () => {
+    const versions = [{ groupVersion: 'apps/v2' }, { groupVersion: 'apps/v1' }];
+    const { get, lists } = await cluster(({ pathname }) => {
+      if (pathname === '/apis')
+        return { status: 200, body: { groups: [{ name: 'apps', versions }] } };
+      return pathname === '/apis/apps/v2' ? refusal(500, '') : undefined;
+    });
+    expect((await get(PREVIEW)).stderr).toContain('Failed: *.apps');
+    expect(lists.map(({ name }) => name)).not.toContain('deployments.apps');
+  });
+
   it('is named if the other version lacks the resource', async () => {
     const { stderr } = await (await withDeadVersion()).run('get', 'dials.red.example.com');
     expect(stderr).toMatch(/red\.example\.com.*(?:503|discovery failed)/);

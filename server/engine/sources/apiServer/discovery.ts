@@ -214,7 +214,7 @@ export class Discovery implements Catalog {
     return [...byPlural.values()];
   }
 
-  /** Skips a version that fails, as kubectl does: each may have another server. Throws if all fail. */
+  /** Skips a version that fails, as kubectl does: each may have another server. */
   private async readVersions(group: string): Promise<Required<GroupVersion>[]> {
     const read: Required<GroupVersion>[] = [];
     for (const { version, entries } of await this.groupVersions(group)) {
@@ -228,8 +228,6 @@ export class Discovery implements Catalog {
       }
     }
 
-    const failure = this.failedGroups.get(group);
-    if (failure && read.length === 0) throw failure;
     return read;
   }
 

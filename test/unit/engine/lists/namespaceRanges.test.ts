@@ -115,6 +115,20 @@ it('searches once for all pages, and has those requests in the receipt', async (
   expect(second.receipt?.total.samples).toBeUndefined();
 });
 
+it('reads no range that lies before the token', async () => {
+  const { options, store } = await open(IN_SHOP, { limit: 6n });
+  const { continueToken } = await store.getList(options);
+  const { receipt } = await store.getList(nextOptions(options, continueToken));
+  expect(receipt?.requests).toMatchObject([{ keys: 1 }]);
+});
+
+it('searches key by key if a page of keys exceeds the byte budget', async () => {
+  const { live, put } = await open(['pods/shop/a']);
+  for (let i = 0; i < 8; i++) put(`/registry/events/yard/${'x'.repeat(500)}${i}`, '');
+  const args = ['get', '/registry/', '-nshop', '--keys-only', '--byte-budget=2000', live];
+  expect(await runCommand(args)).toMatchObject({ code: 0, stdout: '/registry/pods/shop/a\n' });
+});
+
 it('counts the time of samples that run side by side once', () => {
   let now = 0;
   const receipt = new ReceiptBuilder({ ...systemClock, monotonic: () => now });
@@ -152,7 +166,9 @@ it("continues at the token's revision, and answers 410 once that is compacted", 
 
   compact(revision);
   for (const each of [store, await openStore()]) {
-    const error: unknown = await each.getList(next).catch((thrown: unknown) => (thrown as Error).cause);
+    const error: unknown = await each
+      .getList(next)
+      .catch((thrown: unknown) => (thrown as Error).cause);
     expect(error).toMatchObject({ code: 'expiredWithContinue', status: 410 });
     const renewed = nextOptions(next, (error as { continueToken: string }).continueToken);
     const { items } = await (await openStore()).getList(renewed);
