@@ -8,7 +8,7 @@ export function addTotals(before: ListTotal | null, last: ListTotal, limit: stri
   return before && !isServed(before) ? addReceipts(before, last, Number(limit)) : last;
 }
 
-export function addServed(before: ServedTotal, { counts, ...last }: ServedTotal): ServedTotal {
+function addServed(before: ServedTotal, { counts, ...last }: ServedTotal): ServedTotal {
   // A list that broke off between two requests still has the token of its last page.
   const hasFailed = before.error !== undefined && before.continue === '';
   const failedRequests = (before.failedRequests ?? 0) + Number(hasFailed);

@@ -92,7 +92,7 @@ export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefi
     query: { ...query, continueToken: query.continueToken && NOT_KEPT },
     requests: withoutNames(stored.requests),
     total: withoutNames(stored.total),
-    // A note may name a key, or quote an error. That on revisions has only numbers.
+    // A note may name a key, or quote an error. The one on mixed revisions is a fixed text.
     notes: [],
     ...(etcdCost && { etcdCost: savedCost(etcdCost) }),
     ...(source && { source }),

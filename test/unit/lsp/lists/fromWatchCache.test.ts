@@ -13,6 +13,8 @@ import {
   type Client,
   type StartOptions,
 } from '#test/processes/lspClient';
+import { notCountedText } from '#protocol/costs/listCost';
+import { rowsCostText } from '#protocol/wording/costText';
 import { waitFor } from '#test/waitFor';
 
 const server = useServer();
@@ -77,6 +79,16 @@ it('fills the cache on request, ignores the limit with resourceVersion=0, and fo
   // Any other list respects its limit.
   const page = await list(client, { ...cached, limit: '5' }, { listId: 'page' });
   expect(page.total).toMatchObject({ returned: 5, remainingItemCount: 46 });
+});
+
+it('names the read that filled the cache in the run that caused it, and on its later pages', async () => {
+  const { client } = await started();
+  const asked = { ...cached, limit: '5' };
+  const run = await list(client, asked, confirmed);
+  const { total } = await list(client, asked, { more: { run } });
+  expect(notCountedText(total)).toBe('Not counted: 50 keys from etcd to fill the watch cache.');
+  expect(rowsCostText(total)).toBe('10 rows from the watch cache');
+  expect(notCountedText((await list(client, asked)).total)).toBe('');
 });
 
 it('measures the cache and asks before filling it, but not once it runs', async () => {

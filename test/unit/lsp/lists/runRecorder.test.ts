@@ -72,3 +72,10 @@ it.each([
   for (const token of ['A', 'B', 'C']) run.endPage({ ...total, returned: 7, continue: token });
   expect(run.end(stopped).extent).toBe(extent);
 });
+
+it('stores only the last notes of a run that has one for each page', () => {
+  const run = recorder();
+  for (let page = 1; page <= 30; page++) run.addNote(`page ${page}`);
+  const { notes } = toHistoryEntry(endOnePage(run));
+  expect([notes?.length, notes?.at(-1)]).toEqual([20, 'page 30']);
+});

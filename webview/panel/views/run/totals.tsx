@@ -4,11 +4,18 @@ import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import type { Controller } from '../../controller';
 import { oldFiguresText } from '../../run/pinnedRun';
-import { isElsewhere, isRunning, listsEveryKind, progressOf, type Run } from '../../run/run';
+import {
+  isElsewhere,
+  isRunning,
+  listsEveryKind,
+  ownReadsOf,
+  progressOf,
+  type Run,
+} from '../../run/run';
 import { runDetails } from '../../run/runDetails';
 import { hidesRun } from '../../state';
 import { ProgressRing } from '../../toolkit';
-import { countingText } from '../../run/totalsText';
+import { countingText, ownReadsText } from '../../run/totalsText';
 import { Buttons, FailureView, settingActions } from './failure';
 import { KindsTotals } from './kindsTotals';
 import { Offer } from './offer';
@@ -71,6 +78,9 @@ function Details({ state, controller, run }: ViewProps & { readonly run: Run }):
 /** What the figures of this source leave out. */
 function sourceText(run: Run, { status }: PanelState): string {
   if (isRunning(run) || run.served) return '';
+
+  // The plan has no keys from etcd, although this run made it send them all.
+  if (ownReadsOf(run).cacheFill !== undefined) return ownReadsText(run);
 
   const limit = status.state === 'connected' ? status.cannot.timeEtcd : undefined;
   return limit === undefined || isElsewhere(run, status) ? '' : asSentence(limit);
