@@ -752,10 +752,7 @@ describe("the state of the panel's tab", () => {
 
   it('of 1.9.0 restores the last and the pinned run, although it has the time of a rename', () => {
     const before = panelStates['1.8.0'];
-    const saved = savedState(open({ ...before, namedAt: 2000 }));
-    // A run gains the optional fields of its record.
-    expect(saved).toMatchObject(before);
-    expect(saved).not.toHaveProperty('namedAt');
+    expect(savedState(open({ ...before, namedAt: 2000 }))).toEqual(before);
   });
 
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {

@@ -114,6 +114,8 @@ export interface Run extends Recorded {
   readonly otherRoots: readonly string[];
   /** A run of the history, or from before a reload: its rows were not kept. */
   readonly past: boolean;
+  /** What a past run was opened from. It is stored again as it was, without what `toRunRecord` guessed. */
+  readonly entry?: HistoryEntry;
   readonly sentBy?: HistoryEntry['sentBy'];
   /** The record's bytes, without samples. Null while the run is read, and for an older entry of the history. */
   readonly recordedBytes: number | null;
@@ -325,6 +327,7 @@ export function pastRun(entry: HistoryEntry): Run {
     pages: pages.map((page) => ({ ...page, ended: true })),
     etcdCost: record.etcdCost,
     past: true,
+    entry,
     sentBy: record.sentBy,
   };
 }

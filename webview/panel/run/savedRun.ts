@@ -83,7 +83,10 @@ export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefi
   if (!canPin(run) || !run.record) return undefined;
 
   const { connection, source, query } = run;
-  const { view: _view, failure: _failure, ...stored } = toHistoryEntry(run.record);
+
+  // A note may name a key, or quote an error. The one on mixed revisions is a fixed text, and stays.
+  const whole = run.entry ?? toHistoryEntry(run.record);
+  const { notes: _notes, view: _view, failure: _failure, ...stored } = whole;
   const etcdCost = wholeEtcdCost(run);
   const view = storedView(shown);
   const entry: HistoryEntry = {
@@ -92,8 +95,6 @@ export function savedRun(run: Run | null, shown = PLAIN_VIEW): SavedRun | undefi
     query: { ...query, continueToken: query.continueToken && NOT_KEPT },
     requests: withoutNames(stored.requests),
     total: withoutNames(stored.total),
-    // A note may name a key, or quote an error. The one on mixed revisions is a fixed text.
-    notes: [],
     ...(etcdCost && { etcdCost: savedCost(etcdCost) }),
     ...(source && { source }),
     ...(view && { view }),
