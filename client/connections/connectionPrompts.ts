@@ -10,6 +10,8 @@ export interface Prompts extends FormPrompts {
   /** Asks for a context's display name. An empty one means the default. */
   contextName(name: string, taken: readonly string[]): Promise<string | undefined>;
   snapshotOptions(before: ConnectSnapshotParams): Promise<ConnectSnapshotParams | undefined>;
+  /** Asks for the file with the keys of this snapshot. */
+  encryptionConfig(snapshot: string): Promise<string | undefined>;
   warnOfDamage(sentences: string): void;
   noteNoChecksum(sentence: string): void;
   /** Shows why a damaged snapshot did not open, and offers to read what is left. */

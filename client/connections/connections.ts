@@ -259,6 +259,14 @@ export class Connections {
     return this.openSnapshot(params);
   }
 
+  /** Asks for a snapshot's EncryptionConfiguration, and opens the snapshot with it. */
+  async openWithKeys(path: string): Promise<ConnectionStatus> {
+    this.requireTrust();
+    const encryptionConfig = await this.setup.prompts.encryptionConfig(path);
+    if (encryptionConfig === undefined) throw cancelledFailure('Not changed.');
+    return this.openSnapshot({ ...this.snapshots.params(path), encryptionConfig });
+  }
+
   /** Saves a changed connection, and deletes its former secrets unless a connection still uses them. */
   private async change(before: ConnectionSetting, next: ConnectionSetting): Promise<void> {
     const { settings, secrets, expand } = this.setup;

@@ -77,7 +77,7 @@ const askFile = (label: string, given: string, why: string): Promise<string | un
     pick: (path) => pickFile(label, path),
   });
 
-async function pickFile(label: string, given: string): Promise<string | undefined> {
+export async function pickFile(label: string, given: string): Promise<string | undefined> {
   const folder = workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file')?.uri;
   const isWhole = /^(?:\/|[a-z]:\\)/i.test(given);
   const defaultUri = isWhole ? Uri.file(given) : (folder ?? Uri.file(homedir()));

@@ -5,7 +5,7 @@ import type { ConnectionSetting } from '#protocol/settings';
 import type { ConnectSnapshotParams } from '#protocol/connections/sources';
 import { askText, confirmed, showError, showInformation, showWarning } from '../common/notices';
 import { importPrompts } from './importPrompts';
-import { fieldPrompts } from './fieldPrompts';
+import { fieldPrompts, pickFile } from './fieldPrompts';
 import type { Refused } from './connectionForm';
 import type { Prompts } from './connectionPrompts';
 import { endpointsProblem, nameProblem, suggestName } from './endpointText';
@@ -91,6 +91,7 @@ export const prompts: Prompts = {
       problem: (text) => (text.trim() === '' ? undefined : nameProblem(text, taken)),
     }),
   snapshotOptions,
+  encryptionConfig: (snapshot) => pickFile("The API server's EncryptionConfiguration", snapshot),
   warnOfDamage: (sentences) => {
     void showWarning(cellText(sentences));
   },

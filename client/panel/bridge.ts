@@ -228,7 +228,8 @@ export class Bridge {
 
     return {
       ready: () => this.start(interrupted),
-      connect: ({ source, root }) => connections.open(source, root),
+      connect: ({ source, root, asksForKeys }) =>
+        asksForKeys ? connections.openWithKeys(source.id) : connections.open(source, root),
       chooseConnection: () => workbench.runCommand(commands.connect).then(nothing),
       openSnapshot: () => workbench.runCommand(commands.openSnapshot).then(nothing),
       addConnection: () => connections.add(),

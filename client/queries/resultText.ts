@@ -96,14 +96,17 @@ function countText(result: Result): string {
   const rows = counted(rowCount, 'row');
   const progress = allKinds?.kinds ? kindsDoneText(allKinds.kinds) : arrivingText(arriving);
   if (isRunning) return joined([rows, 'running', progress]);
-  if (total === undefined && rowCount === 0) return 'No result';
-  if (total === undefined || total.error !== undefined) return rows;
+
+  if (total === undefined || total.error !== undefined) {
+    return rowCount === 0 ? 'No result' : joined([rows, 'incomplete']);
+  }
 
   const kinds = kindsIn(total);
   if (kinds && rowCount === 0) return upperFirst(nothingFoundText(kinds));
 
   const remaining = total.continue === '' ? 0 : total.remainingItemCount;
-  return rowCountText(rowCount, remaining, afterToken, damage !== undefined || hasSkipped(total));
+  const mayLackRows = damage !== undefined || hasSkipped(total) || result.unreadable.length > 0;
+  return rowCountText(rowCount, remaining, afterToken, mayLackRows);
 }
 
 /** What a list of every kind has searched, and all that it has not. */

@@ -283,7 +283,11 @@ export interface NoticeLife {
 export const Taken = record({ listId: text(200), seq: whole(0, Number.MAX_SAFE_INTEGER) });
 export type Taken = TypeOf<typeof Taken>;
 
-const UnreadableEntry = record({ key: text(), reason: text() });
+const UnreadableEntry = record({
+  key: text(),
+  reason: text(),
+  needsEncryptionConfig: v.exactOptional(flag),
+});
 export type UnreadableEntry = TypeOf<typeof UnreadableEntry>;
 
 /** The answer when a run ends: its record, and what only its open source can say. */
@@ -457,6 +461,8 @@ const entryMembers = {
   /** Bytes of all replies, including samples and requests that are not kept. Older entries lack it. */
   bytes: v.exactOptional(number),
   kind: v.exactOptional(KindNames),
+  /** The listed resource with its group, whatever the query calls it. */
+  resource: v.exactOptional(text()),
   /** Unreadable objects that the run skipped; absent if none. */
   skipped: v.exactOptional(number),
   /** Says that the rows are of several revisions. */

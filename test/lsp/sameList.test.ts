@@ -85,7 +85,10 @@ async function inEditor(text: string): Promise<Answer> {
   const notices = client.events
     .flatMap(({ listId: id, body }) => (id === listId && body.kind === 'notice' ? body.text : []))
     // Beside a JSON receipt, `run` gives no advice on the request.
-    .filter((notice) => !/remainingItemCount|CrashLoopBackOff|means exactly that/.test(notice));
+    .filter(
+      (notice) =>
+        !/remainingItemCount|CrashLoopBackOff|means exactly that|not older than/.test(notice),
+    );
   const { failure } = answered;
   if (failure !== undefined) {
     return { rows: [], notices, failure: KIND_OF_CODE[failure.code] ?? 'failed' };

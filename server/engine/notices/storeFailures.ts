@@ -102,6 +102,7 @@ export function storeFailure(error: StoreError, remedies: Remedies): FailureText
 
   const { code, text, isOwn } = FAILURE_TEXTS[error.code];
   const key = error.key ?? (objects.length === 1 ? objects[0]?.key : undefined);
+  const causes = [cause, ...objects.map((object) => object.error)];
   return {
     code,
     text: text(messageText(error), remedies, error),
@@ -109,8 +110,13 @@ export function storeFailure(error: StoreError, remedies: Remedies): FailureText
     ...(status !== undefined && { status }),
     ...(continueToken !== undefined && { continueToken }),
     ...(key !== undefined && { key: keyText(key) }),
+    ...(causes.some(needsEncryptionConfig) && { needsEncryptionConfig: true }),
   };
 }
+
+/** Whether an object cannot be read because no EncryptionConfiguration, or another one, was given. */
+export const needsEncryptionConfig = (error: unknown): boolean =>
+  error instanceof TransformError && ['noConfig', 'missingKey'].includes(error.reason);
 
 /** Words a refused request, with advice. The API server tells these refusals apart only by their text. */
 function refusedText(message: string, { inspectToken, resourceVersion }: Remedies): string {

@@ -39,6 +39,7 @@ export class RunRecorder {
   /** The requests of that list, up to its last whole page. */
   private wholeRequests = 0;
   private isContinued = false;
+  private resource: string | undefined;
 
   /** Throws `FailureError` if the run that `params` continues has no token to go on with. */
   constructor(
@@ -119,7 +120,8 @@ export class RunRecorder {
     requests.push(request);
   }
 
-  setKind(kind: KindNames | undefined): void {
+  setResource(name: string, kind: KindNames | undefined): void {
+    this.resource = name;
     this.run.kind = kind;
   }
 
@@ -185,6 +187,7 @@ export class RunRecorder {
       ...(this.isContinued && { isContinued: true }),
       ...(pages.length > 0 && { pages }),
       ...(kind && { kind }),
+      ...(this.resource && { resource: this.resource }),
       ...(skipped > 0 && { skipped }),
       ...(revisionsNote !== undefined && { revisionsNote }),
       ...(failure && { failure }),

@@ -10,6 +10,7 @@ export interface MeasuredRun extends Pick<CostPlan, 'state'> {
   readonly pages?: number | undefined;
   /** The size of etcd's replies to our own run, without samples. */
   readonly bytes?: number | undefined;
+  readonly skipped?: number | undefined;
   readonly form?: ServedPage['form'] | undefined;
   readonly kind?: CostPlan['kind'] | undefined;
   readonly isDirect?: boolean | undefined;
@@ -30,9 +31,9 @@ export const missingLane = (state: CostPlan['state']): Lane => ({
 
 /** On a context, the plan has the user's server with its counters, if any. Otherwise it has only our run. */
 export function measuredPlan(run: MeasuredRun): CostPlan {
-  const { total, state, kind, form, isDirect, pages = 1 } = run;
+  const { total, state, kind, form, isDirect, skipped, pages = 1 } = run;
   const common = { state, ...(kind && { kind }), ...(isDirect && { isDirect }) };
-  const got = { rows: total.returned, ms: listCost(total).durationMs };
+  const got = { rows: total.returned, ms: listCost(total).durationMs, ...(skipped && { skipped }) };
   if (!isServed(total)) {
     const uncached = ownLane(total, run.bytes);
     return { ...common, ran: 'uncached', got: { ...got, pages }, uncached };

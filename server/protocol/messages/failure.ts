@@ -49,6 +49,8 @@ export const Failure = record({
   hasUntriedKinds: v.exactOptional(flag),
   /** A part of the snapshot can be read with `skipsDamage`. */
   canSkipDamage: v.exactOptional(flag),
+  /** An object is encrypted with a key that the connection lacks. */
+  needsEncryptionConfig: v.exactOptional(flag),
   /** The kubeconfig no longer has the cluster of the open connection. */
   mustConnectAgain: v.exactOptional(flag),
   /** The path of the open snapshot, if another file has taken it. */

@@ -86,6 +86,8 @@ export interface PanelRequests {
       readonly source: SourceId;
       /** Storage root to use in place of the connection's own. */
       readonly root?: string;
+      /** First asks for the snapshot's EncryptionConfiguration. */
+      readonly asksForKeys?: true;
     };
     result: ConnectionStatus;
   };

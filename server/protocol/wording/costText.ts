@@ -112,9 +112,9 @@ const countsText = (counts: Counts): string =>
 
 /** Keys read per object returned. Objects that a watch cache scans do not count as read. */
 function amplificationText(total: TotalEntry, isBrief: boolean): string {
-  const { fetched, returned, servedBy, error } = total;
+  const { fetched, evaluated, returned, servedBy, error } = total;
   if (servedBy === 'watchcache') return returned === 0 ? '   nothing matched' : '';
-  if (returned === 0) return fetched === 0 || error !== undefined ? '' : '   nothing matched';
+  if (returned === 0) return evaluated === 0 || error !== undefined ? '' : '   nothing matched';
   return `   ${ratioText(fetched / returned)} keys read per object${isBrief ? '' : ' returned'}`;
 }
 

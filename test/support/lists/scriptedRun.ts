@@ -63,7 +63,7 @@ export class ScriptedRun {
       return { ...body, page: recorder.addServedPage(body.page, body.done) };
     }
     if (body.kind === 'notice') recorder.addNote(body.text, body);
-    if (body.kind === 'columns') recorder.setKind(body.columns.kind);
+    if (body.kind === 'columns') recorder.setResource(body.columns.resource, body.columns.kind);
     return body;
   }
 

@@ -133,6 +133,16 @@ describe('Totals', () => {
 });
 
 describe('the text receipt', () => {
+  it.each([
+    [3, true],
+    [0, false],
+  ])('says that nothing matched among %d evaluated objects: %s', (evaluated, isSaid) => {
+    const { notes } = report((_, totals) => {
+      totals.add({ ...total, fetched: 3, evaluated, returned: 0 });
+    });
+    expect(notes[0]?.includes('nothing matched')).toBe(isSaid);
+  });
+
   it('reports a watch cache list that made no etcd request', () => {
     const served = { ...total, requests: 0, servedBy: 'watchcache', largestReplyBytes: 0 } as const;
     const { notes } = report((_, totals) => {

@@ -88,6 +88,9 @@ export function keyRangeOf(run: Run): KeyRange | undefined {
 
   // Skipped keys are in none of the parts.
   if (hasSkipped(run.total)) return undefined;
+
+  // A page that could not be decoded was not evaluated.
+  if (run.failure?.code === 'unreadable') return undefined;
   if (run.past && !hasWholeReceipt(run, reads)) return undefined;
 
   const steps: number[] = [];

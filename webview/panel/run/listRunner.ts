@@ -282,9 +282,10 @@ export class ListRunner {
     // The list may have read the definition that a warning was about.
     if (check?.problems.length) this.form.checkNow();
 
-    // A Deployment gives its Pods the labels that it selects, so they cannot be misspelled.
-    const isOfDeployment = this.trail.stepOf(query)?.next?.name === 'replicaSets';
-    if (!failure && run?.rowCount === 0 && !isOfDeployment) this.form.selectors.checkMatches(true);
+    // Nobody typed the name in a link, and a Deployment gives its Pods the labels that it selects.
+    const { isLink, next } = this.trail.stepOf(query) ?? {};
+    const isUntyped = isLink && (query.labelSelector === '' || next?.name === 'replicaSets');
+    if (!failure && run?.rowCount === 0 && !isUntyped) this.form.selectors.checkMatches(true);
     if (run?.phase === 'done' && this.trail.takeWatch(run.query)) void this.watcher.start();
   }
 

@@ -90,7 +90,10 @@ export const resourceNamesOf = (run: Run, resources: readonly ResourceEntry[]): 
 ];
 
 export function listSameResource(a: Run, b: Run, resources: readonly ResourceEntry[]): boolean {
-  // A past run has no columns, but knows its kind.
+  const [first, second] = [a.record?.resource, b.record?.resource];
+  if (first && second) return first === second;
+
+  // An older entry of the history knows only its kind.
   if (a.kind && b.kind) return a.kind.one === b.kind.one;
 
   const names = resourceNamesOf(a, resources);

@@ -70,12 +70,12 @@ function laneUntilWorkedOut(run: Run, state: CostPlan['state']): Lane {
 
 /** The plan by the run's totals. Until the list has ended, it adds up the requests. */
 function measuredSoFar(run: Run): CostPlan {
-  const { total, phase, pagesRead: pages } = run;
+  const { total, phase, skipped, pagesRead: pages } = run;
   const state = phase === 'stopping' ? 'running' : phase;
   const common = { state, kind: kindOf(run), isDirect: isDirect(run) };
   const { requests, fetched, returned, bytes } = progressOf(run);
   if (total && !isRunning(run)) {
-    return measuredPlan({ ...common, total, pages, bytes, form: run.pages[0]?.form });
+    return measuredPlan({ ...common, total, pages, bytes, skipped, form: run.pages[0]?.form });
   }
 
   if (run.served) return { ...common, ran: 'yours', got: { rows: returned, bytes } };

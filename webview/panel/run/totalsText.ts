@@ -37,8 +37,8 @@ function unfinishedText({ phase, total }: Run): string {
   return total?.continue ? 'more may follow' : '';
 }
 
-export const mayLackRows = ({ damage, total }: Run): boolean =>
-  damage !== undefined || hasSkipped(total);
+export const mayLackRows = ({ damage, total, skipped }: Run): boolean =>
+  damage !== undefined || hasSkipped(total) || skipped > 0;
 
 /** How many rows there are, and whether more follow. */
 export function rowsText(run: Run): string {
@@ -65,4 +65,16 @@ export function rowsText(run: Run): string {
   const { query, total } = run;
   const remaining = total?.continue ? total.remainingItemCount : 0;
   return rowCountText(count, remaining, query.continueToken !== '', mayLackRows(run));
+}
+
+/** Says what a finished list without rows shows. `isLink` is true if a link led to it. */
+export function nothingText(run: Run, isLink: boolean): string {
+  const { query, damage, skipped } = run;
+  if (skipped > 0) return `Matches are unknown: ${counted(skipped, 'object')} could not be read`;
+
+  const nothing = query.continueToken === '' ? 'No resources found' : 'No further matches';
+  if (damage !== undefined) return `${nothing} in what is left of the damaged snapshot`;
+
+  const isGone = isLink && query.fieldSelector.startsWith('metadata.name=');
+  return isGone ? `This ${kindOf(run).one} no longer exists` : nothing;
 }

@@ -12,6 +12,9 @@ import { completePages, isRunning, type Run, type RunRequest } from './run';
 import { barsOf, filterName, hasGrown, listReads, requestsMade, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
 
+/** A percentage of fewer keys would pass for a measured rate. */
+const MIN_KEYS_FOR_PERCENT = 100;
+
 export const percent = (part: number, whole: number): string => rateText(part / whole, 2);
 
 /**
@@ -50,12 +53,18 @@ export function requestsWithFixedPages(run: Run): string {
 export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   if (selectorsOf(run).length === 0 || run.skipped > 0 || matched >= evaluated) return '';
 
-  const share = matched === 0 ? 'none' : percent(matched, evaluated);
-  const cause = `etcd cannot filter by ${filterName(run)}, and ${share} match.`;
+  const cause = `etcd cannot filter by ${filterName(run)}, and ${matchesText(matched, evaluated)}.`;
   const limit = Number(run.query.limit);
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
   if (largest <= limit) return cause;
   return `${cause} So pages ${largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double'}.`;
+}
+
+/** Such as `1 % match` or `1 of 8 evaluated keys matches`. */
+function matchesText(matched: number, evaluated: number): string {
+  if (matched === 0) return 'none match';
+  if (evaluated >= MIN_KEYS_FOR_PERCENT) return `${percent(matched, evaluated)} match`;
+  return `${matched} of ${evaluated} evaluated keys ${matched === 1 ? 'matches' : 'match'}`;
 }
 
 /** Says how many of the checked objects match the selectors. Empty for a list that an API server served. */
@@ -73,13 +82,14 @@ function matchRateText(run: Run): string {
 
   const checked = `the ${objectsText(examined, run)} checked`;
   const share = shareText(returned, examined);
-  return `${share} of ${checked} match ${selectors}, and etcd cannot filter by ${filterName(run)}.`;
+  const verb = returned === 1 && examined < MIN_KEYS_FOR_PERCENT ? 'matches' : 'match';
+  return `${share} of ${checked} ${verb} ${selectors}, and etcd cannot filter by ${filterName(run)}.`;
 }
 
 function shareText(returned: number, examined: number): string {
   if (returned === 0) return 'None';
 
-  const rate = percent(returned, examined);
+  const rate = examined < MIN_KEYS_FOR_PERCENT ? String(returned) : percent(returned, examined);
   const isUnderHalf = 2 * returned < examined;
   return isUnderHalf ? `Only ${rate}` : rate;
 }

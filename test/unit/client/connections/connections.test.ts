@@ -72,6 +72,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     newName,
     contextName: vi.fn(),
     snapshotOptions: vi.fn(),
+    encryptionConfig: vi.fn(),
     warnOfDamage: vi.fn(),
     noteNoChecksum: vi.fn(),
     confirmSkipDamage: vi.fn(),

@@ -46,6 +46,7 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
     confirmSkipDamage: vi.fn(() => true),
     confirmSwitch: vi.fn(() => false),
     contextName: vi.fn(() => ' live '),
+    encryptionConfig: vi.fn<() => string | undefined>(),
   };
   const connections: Connections = new Connections({
     lsp,
@@ -80,6 +81,17 @@ it('warns when it opens a damaged snapshot', async () => {
   lsp.answers['etcdList/connectSnapshot'] = () => ({ ...connected, damage: 'Damaged.' });
   await connections.open({ kind: 'snapshot', id: 'b.db' });
   expect(prompts.warnOfDamage.mock.calls).toEqual([['Damaged.']]);
+});
+
+it('opens a snapshot with the chosen keys and its root, and keeps them', async () => {
+  const { connections, lsp, prompts } = setup();
+  await connections.open(snapshot, '/other');
+  await expect(connections.openWithKeys(snapshot.id)).rejects.toThrow('Not changed');
+  prompts.encryptionConfig.mockReturnValue('/keys.yaml');
+  await connections.openWithKeys(snapshot.id);
+  await connections.open(snapshot);
+  const withKeys = { params: { root: '/other', encryptionConfig: '/keys.yaml' } };
+  expect(lsp.asked).toMatchObject([{ params: { root: '/other' } }, withKeys, withKeys]);
 });
 
 it('says once that a data file has no checksum, and not again after a restart', async () => {

@@ -208,7 +208,13 @@ continue: eyJ2
   it('omits an empty namespace column, and escapes control characters', () => {
     const { all, text } = collected('Query 1 · a\u202eb');
     all.take({ kind: 'rows', rows: [row('n\u202e\nm', ''), row(`${'x'.repeat(5000)}y`, '')] });
-    all.done(done({ notes: ['read by pages\n'], unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }], total }));
+    all.done(
+      done({
+        notes: ['read by pages\n'],
+        unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }],
+        total,
+      }),
+    );
     const lines = text().split('\n');
     expect(lines[0]).toBe('### Query 1 · a\\u202eb');
     expect(lines[2]).toMatch(/^NAME +AGE/);
@@ -216,7 +222,7 @@ continue: eyJ2
     expect(lines[4]).toMatch(/^x{100}… +120m/);
     expect(text()).toContain('Note: read by pages\\n\nSkipped 1 unreadable object:\n');
     expect(text()).toContain('\n  /registry/a\\x00: unknown\n');
-    expect(text()).toContain('\n2 rows · complete\n');
+    expect(text()).toContain('\n2 rows · some may be missing\n');
   });
 
   it('counts the skipped objects that the server did not name', () => {
@@ -233,12 +239,12 @@ continue: eyJ2
     const failure = { code: 'etcd', sentence: 'etcd does not answer.' } as const;
     const error = { code: 'x', message: 'y' };
     failed.all.done(done({ failure, total: { ...total, error } }));
-    expect(failed.text()).toMatch(/\n0 rows\netcd does not answer\.\n2 fetched/);
+    expect(failed.text()).toMatch(/\nNo result\netcd does not answer\.\n2 fetched/);
     const left = collected();
     left.all.end('Nothing is left.');
     expect(left.text()).toBe('### first · pods · demo\n\nNo result\nNothing is left.\n');
     left.all.take({ kind: 'rows', rows: [row('a')] });
-    expect(left.text()).toContain('\n1 row\n');
+    expect(left.text()).toContain('\n1 row · incomplete\n');
   });
 
   it('shows only the first rows of a very long list', () => {

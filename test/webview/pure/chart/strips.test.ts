@@ -6,9 +6,10 @@ import { timesOf, timeSpentBy, waterfallOf } from '../../../../webview/panel/cha
 import { freshRun, type Run, type RunRequest } from '../../../../webview/panel/run/run';
 import { pagesOf } from '../../../../webview/panel/run/runPages';
 import { restoredRun, savedRun } from '../../../../webview/panel/run/savedRun';
-import { rowsText } from '../../../../webview/panel/run/totalsText';
-import { whyInShort } from '../../../../webview/panel/run/whyRun';
+import { nothingText, rowsText } from '../../../../webview/panel/run/totalsText';
+import { whyInShort, whyRun } from '../../../../webview/panel/run/whyRun';
 import { KeyStrip } from '../../../../webview/panel/views/chart/strips';
+import { planText } from '#test/planText';
 import * as data from '../../support/data';
 
 const query = { ...defaultQuery, labelSelector: 'app=nginx' };
@@ -193,5 +194,50 @@ describe('the time of a run', () => {
   it('is exported as the command line prints it', () => {
     const { requests } = runOf([{ ...timed(1), sharedLink: true }]);
     expect(toReceipt(requests, null)).not.toMatch(/decodeMs|sharedLink/);
+  });
+});
+
+it.each([
+  [1, '1 of 8 evaluated keys matches.', 'Only 1 of the 8 pods checked matches app'],
+  [5, '5 of 8 evaluated keys match.', '5 of the 8 pods checked match app'],
+])('counts %d matches among few keys, and gives no rate', (matched, short, long) => {
+  const total = data.total({ requests: 1, examined: 8, returned: matched });
+  const run = runOf([{ keys: 8, matched }], { total });
+  expect(whyInShort(run, keyRangeOf(run)!)).toBe(`etcd cannot filter by label, and ${short}`);
+  expect(whyRun(run)).toContain(long);
+});
+
+describe('a list without rows', () => {
+  const total = data.total({ returned: 0, continue: '' });
+  const kind = { one: 'Pod', many: 'Pods' };
+  const empty = (over: Partial<Run> = {}): Run => runOf([{ matched: 0 }], { total, kind, ...over });
+
+  it('has no result and no evaluated keys if its objects cannot be read', () => {
+    const run = empty({ phase: 'failed', failure: { code: 'unreadable', sentence: 'Encrypted.' } });
+    expect(planText(run)).toContain('→ no result');
+    expect(keyRangeOf(run)).toBeUndefined();
+  });
+
+  it('has unknown matches if it skipped objects', () => {
+    const run = empty({ skipped: 3 });
+    expect(planText(run)).toContain('→ unknown');
+    expect(nothingText(run, false)).toBe('Matches are unknown: 3 objects could not be read');
+    expect(rowsText(run)).toBe('No rows · some may be missing');
+    expect(planText(empty())).toContain('→ 0 Pods');
+  });
+
+  it.each([
+    ['metadata.name=a', true, undefined, 'This Pod no longer exists'],
+    ['metadata.name=a', false, undefined, 'No resources found'],
+    ['spec.nodeName=a', true, undefined, 'No resources found'],
+    [
+      'metadata.name=a',
+      true,
+      'Torn.',
+      'No resources found in what is left of the damaged snapshot',
+    ],
+  ])('for %s, from a link: %s, with the damage %s', (fieldSelector, isLink, damage, text) => {
+    const run = empty({ query: { ...defaultQuery, fieldSelector }, damage });
+    expect(nothingText(run, isLink)).toBe(text);
   });
 });

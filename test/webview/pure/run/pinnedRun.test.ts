@@ -168,6 +168,15 @@ it.each([
 });
 
 it.each([
+  ['clusters.east.example.org', true],
+  ['clusters.west.example.org', false],
+])('compares a pin of clusters.east.example.org with %s: %s', (other, isSame) => {
+  const kind = { one: 'Cluster', many: 'Clusters' };
+  const runOf = (resource: string) => ({ ...started, kind, record: data.done({ resource }) });
+  expect(listSameResource(runOf('clusters.east.example.org'), runOf(other), [])).toBe(isSame);
+});
+
+it.each([
   ['pods', '', 'The pinned run returned 100 objects, and this one 7.'],
   ['pods', 'next', 'not compared, because one was stopped or has more to read.'],
   ['services', '', 'not compared, because they list different resources.'],

@@ -43,8 +43,10 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
     expired: () => [again('Start again', firstPage)],
     expiredWithContinue: () => [again('Start again', firstPage), ...(isHere ? [onward] : [])],
     tooLargeResourceVersion: () => [again('Read the latest revision', firstPage)],
-    unreadable: () =>
-      canSkip ? [again('Skip unreadable objects', { skipUnreadable: true })] : [again('Run again')],
+    unreadable: () => [
+      ...(failure.needsEncryptionConfig ? encryptionActions(controller, run) : []),
+      canSkip ? again('Skip unreadable objects', { skipUnreadable: true }) : again('Run again'),
+    ],
     overBudget: () => [again(less.text, less.over)],
     streamUnsupported: () => [again('Read in pages', { readMode: 'pages' })],
     notConnected: () => connectActions(controller),
@@ -81,6 +83,21 @@ function loginActions(controller: Controller, run: Run, { needs }: Failure): rea
   const { source } = run;
   if (needs !== 'user' || !source || isElsewhere(run, controller.store.state.status)) return [];
   return [{ text: 'Enter a user…', act: () => void controller.connect({ source }) }];
+}
+
+/** The button that asks for a snapshot's keys, and runs the list again. An etcd has them in its settings. */
+export function encryptionActions(controller: Controller, run: Run): readonly Action[] {
+  const { store, lists } = controller;
+  const { source } = run;
+  if (source?.kind !== 'snapshot' || isElsewhere(run, store.state.status)) return [];
+
+  const ask = async (): Promise<void> => {
+    const before = store.state.connectionNumber;
+    await controller.connect({ source, asksForKeys: true });
+    if (store.state.connectionNumber !== before) lists.startAgain();
+  };
+
+  return [{ text: 'Choose EncryptionConfiguration…', act: () => void ask() }];
 }
 
 /** The button that opens the file that has replaced a snapshot. */

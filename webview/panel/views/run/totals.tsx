@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
+import { exactRevision } from '#protocol/wording/queryText';
 import type { Controller } from '../../controller';
 import { oldFiguresText } from '../../run/pinnedRun';
 import {
@@ -16,7 +17,14 @@ import { runDetails } from '../../run/runDetails';
 import { hidesRun } from '../../state';
 import { ProgressRing } from '../../toolkit';
 import { countingText, ownReadsText } from '../../run/totalsText';
-import { Buttons, FailureView, settingActions } from './failure';
+import {
+  Actions,
+  Buttons,
+  encryptionActions,
+  FailureView,
+  settingActions,
+  type Action,
+} from './failure';
 import { KindsTotals } from './kindsTotals';
 import { Offer } from './offer';
 import { Pinned } from './pinned';
@@ -50,6 +58,7 @@ export function TotalsView(view: ViewProps): VNode {
         {old !== '' && <p class="warning">{old}</p>}
         {run?.revisionsNote && !state.watch.listRevision && <p>{run.revisionsNote}</p>}
         {run && notesOf(run, controller)}
+        {run?.phase === 'done' && <Actions actions={noteActions(run, controller)} />}
       </div>
     </section>
   );
@@ -92,6 +101,20 @@ function failedAtOnce(run: Run): boolean {
 
   const { bytes, fetched } = progressOf(run);
   return bytes === 0 && fetched === 0;
+}
+
+/** Buttons for the notes that say why the rows may not be the wanted ones. */
+function noteActions(run: Run, controller: Controller): readonly Action[] {
+  const { resourceVersion, resourceVersionMatch } = run.query;
+  const actions: Action[] = [];
+  const hasBareVersion = /^[1-9]/.test(resourceVersion) && resourceVersionMatch === '';
+  if (hasBareVersion && exactRevision({ query: run.query }) === '') {
+    const act = (): void => controller.lists.startAgain({ resourceVersionMatch: 'Exact' });
+    actions.push({ text: `Read exactly revision ${resourceVersion}`, act });
+  }
+
+  const isEncrypted = run.unreadable.some((each) => each.needsEncryptionConfig);
+  return isEncrypted ? [...actions, ...encryptionActions(controller, run)] : actions;
 }
 
 function notesOf(
