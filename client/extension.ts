@@ -188,7 +188,7 @@ const explainedBy: readonly (keyof Settings)[] = [
 ];
 
 function followVSCode(
-  { lsp, settings, connections, status, log, panel }: Services,
+  { lsp, settings, connections, status, log, panel, historyView }: Services,
   hovers: readonly Pick<TokenHovers, 'setLanguages'>[],
   trace: TraceChannel,
 ): readonly Subscription[] {
@@ -203,6 +203,7 @@ function followVSCode(
   return [
     status.changed.on((facts) => {
       connections.noteStatus(facts.status, facts.serverGone);
+      historyView.followConnection();
       for (const [key, isSet] of Object.entries(connectionContextKeys(facts.status))) {
         void commands.executeCommand('setContext', key, isSet);
       }

@@ -46,7 +46,7 @@ export interface Services extends CoreServices {
     | 'recoverySubject'
     | 'linkedQuery'
   >;
-  readonly historyView: Pick<HistoryView, 'show' | 'open'>;
+  readonly historyView: Pick<HistoryView, 'show' | 'open' | 'followConnection'>;
   readonly clusterProblems: Pick<ClusterProblems, 'check'>;
   readonly explorer: Pick<Explorer, 'handlers' | 'list'>;
   readonly usage: UsagePanels;

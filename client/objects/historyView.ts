@@ -4,7 +4,13 @@ import { ThemeIcon, TreeItem, TreeItemCollapsibleState, window } from 'vscode';
 import type { TreeDataProvider, TreeView } from 'vscode';
 import { cellText, plainText } from '#common/text/escape';
 import { asSentence } from '#common/text/sentences';
-import type { ConnectionHandle, WithHandle } from '#protocol/messages/handle';
+import { sameSource } from '#protocol/connections/sources';
+import {
+  isStillOpen,
+  takeHandle,
+  type ConnectionHandle,
+  type WithHandle,
+} from '#protocol/messages/handle';
 import {
   DEFAULT_CHANGES,
   fieldsText,
@@ -43,6 +49,9 @@ interface Cluster {
   readonly damage: string | undefined;
 }
 
+const OUTDATED =
+  'The connection that read these rows was closed. To recover an object, search again.';
+
 const ICONS = { created: 'diff-added', changed: 'diff-modified', deleted: 'diff-removed' };
 
 export class HistoryView implements TreeDataProvider<HistoryRow> {
@@ -50,6 +59,8 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
   readonly onDidChangeTreeData = this.changed.event;
   private view: TreeView<HistoryRow> | undefined;
   private rows: HistoryRow[] = [];
+  /** What the rows show, while the connection that read them is open. */
+  private subject: WithHandle<HistorySubject> | undefined;
   private reading: CancellationTokenSource | undefined;
 
   constructor(
@@ -98,6 +109,37 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     await revealed?.then(undefined, () => undefined);
   }
 
+  /** Call with each status. The rows still open after a switch: they may have the last copy of an object. */
+  followConnection(): void {
+    const { subject, view } = this;
+    if (!subject || !view || isStillOpen(subject.handle, this.store.status)) return;
+
+    this.subject = undefined;
+    const again: HistoryRow = {
+      label: 'Search again',
+      description: `on ${plainText(subject.handle.name)}`,
+      iconPath: new ThemeIcon('refresh'),
+      open: () => this.searchAgain(subject),
+    };
+    const changes = this.rows.slice(0, -1).map(({ recovery: _, ...row }) => row);
+    this.rows = [again, ...changes];
+    this.changed.fire();
+    view.message = `${OUTDATED} ${view.message}`;
+  }
+
+  private async searchAgain({
+    handle: { source },
+    ...subject
+  }: WithHandle<HistorySubject>): Promise<void> {
+    await vscodeCommands.executeCommand(commands.connectTo, { source });
+
+    // The command has said why it did not connect.
+    const handle = takeHandle(this.store.status);
+    if (source && handle.source && sameSource(source, handle.source)) {
+      await this.show({ ...subject, handle });
+    }
+  }
+
   dispose(): void {
     this.view?.dispose();
     this.changed.dispose();
@@ -132,6 +174,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     }
 
     this.rows = [...rows, lastRow(history, params, (next) => this.read(next, cluster))];
+    this.subject = subject;
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
     const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(handle.name)}`;
     const notes = [`${heading(history, subject)} ${place}`, ...historyNotes(history)];

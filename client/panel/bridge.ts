@@ -37,6 +37,7 @@ import type { StatusStore } from '../status/statusStore';
 import { ColumnChoices } from './columnChoices';
 import { History } from './history';
 import { keepLastQuery, keptView, readLastQuery } from './lastQuery';
+import { quoteText } from './quoteText';
 
 const pinKey = 'etcdList.pin';
 
@@ -253,6 +254,7 @@ export class Bridge {
         return Promise.resolve({
           errors: paragraphsOf(paste),
           typedErrors: paragraphsOf(explainTyped(text, paste)),
+          quote: quoteText(text),
           mayHaveToken: tokenIn(text),
           lastToken: hasWebToken(text) ? undefined : findLastToken(text),
           lastRequest: findLastRequest(text),

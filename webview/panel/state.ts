@@ -18,6 +18,7 @@ import { PLAIN_VIEW, type ListToRun, type RowView } from '#protocol/queries/pane
 import { sameQuery } from '#protocol/queries/sameQuery';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './query/demoExample';
+import { withoutOldPosition } from './query/leaveSource';
 import { canPin, figuresOf, isPinned, resourceNamesOf } from './run/pinnedRun';
 import { emptyQuery, fullResourceName, sameSelection } from './query/query';
 import {
@@ -357,10 +358,15 @@ function begun(state: PanelState, message: Begin): PanelState {
   };
 }
 
-/** A typed query keeps the filter. It keeps the sort only if it has not changed. */
-function viewOfNewList({ run, view: { filter, sort } }: PanelState, begin: Begin): RowView {
-  const isSame = run !== null && sameQuery(run.query, begin.query);
-  return begin.view ?? { filter, sort: isSame ? sort : null };
+/** A typed query of the same resource keeps the filter. It keeps the sort only if it has not changed. */
+function viewOfNewList({ run, view, resources }: PanelState, begin: Begin): RowView {
+  if (begin.view) return begin.view;
+
+  // A change of source clears the run.
+  const nameOfResource = (query: ListQuery): string => fullResourceName(query, resources);
+  if (!run || nameOfResource(run.query) !== nameOfResource(begin.query)) return PLAIN_VIEW;
+
+  return { filter: view.filter, sort: sameQuery(run.query, begin.query) ? view.sort : null };
 }
 
 function started({ run, status }: PanelState, message: Begin): Run {
@@ -479,7 +485,7 @@ function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
     ? {}
     : {
         connectionNumber: state.connectionNumber + 1,
-        ...queryForSource(state, status),
+        ...queryForSource({ ...state, query: withoutOldPosition(before, status) }, status),
         trail: [],
         unmatched: [],
         namespaces: [],
@@ -489,12 +495,14 @@ function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
 
   // The notice that a switch cancelled a list can appear before the new connection is open.
   const isAboutSwitch = isConnected && state.trouble?.code === 'cancelled';
+  const staysClosed = before.status.state === 'disconnected' && status.state === 'disconnected';
   return {
     // Only a server that runs has a connection.
     ...(isConnected && state.server === 'gone' ? afterRecovery(state) : state),
     ...stored,
     ...withConnection(state, { status }),
     intended: same ? state.intended : afterChoice(state.intended, status),
+    pastedErrors: same || staysClosed ? state.pastedErrors : [],
     trouble: same || isAboutSwitch ? state.trouble : null,
   };
 }

@@ -13,6 +13,8 @@ export interface TextFindings {
   readonly errors: readonly ErrorAdvice[];
   /** `errors`, or else those of a status or a part of an error. Show them only if the user asked to explain the text. */
   readonly typedErrors?: readonly ErrorAdvice[];
+  /** A short quotation of the text, without credentials. */
+  readonly quote?: string;
   readonly mayHaveToken: boolean;
   /** Of a log: its last token, and its last path as a query. `notes` are sentences about the others. */
   readonly lastToken?: { readonly token: string; readonly notes: readonly string[] } | undefined;

@@ -3,8 +3,8 @@ import { HistoryView } from '#client/objects/historyView';
 import { takeHandle } from '#protocol/messages/handle';
 import type { History } from '#protocol/reports/history';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { window } from '#test/vscode/fake';
-import { handle } from '../support';
+import { commands, window } from '#test/vscode/fake';
+import { connected, handle } from '../support';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
 
@@ -213,3 +213,36 @@ it("names a change's writer, or else the owner of its fields", async () => {
   const rows = view.getChildren().slice(0, changes.length);
   expect(rows.map(({ description }) => description)).toEqual(['tuner', 'owned by tuner', '']);
 });
+
+it.each([
+  ['prod', 2],
+  ['other', 1],
+])(
+  'offers Search again after a switch, which reads only its own source: %s opens',
+  async (id, reads) => {
+    const deletion = { revision: '9', type: 'deleted', key: '/a', keyHex: '2f61', before: '8' };
+    const request = vi.fn().mockResolvedValue({ ...history, changes: [deletion] });
+    const store = { status: connected as ConnectionStatus };
+    const showChange = vi.fn();
+    const view = new HistoryView({ request }, store, { showChange });
+    const items = () => view.getChildren().map((row) => view.getTreeItem(row));
+    await view.show({ handle: takeHandle(store.status), resource: 'pods' });
+    view.followConnection();
+    expect(items()).toMatchObject([{ contextValue: 'deleted' }, { label: 'Refresh' }]);
+
+    store.status = { ...connected, connectionNumber: 77, source: { kind: 'etcd', id } };
+    view.followConnection();
+    view.followConnection();
+    expect(items()).toMatchObject([{ label: 'Search again' }, {}]);
+    expect(items()[1]).not.toHaveProperty('contextValue');
+    expect(treeView.message).toMatch(/^The connection that read .* search again\. Deleted pods/);
+    await view.open(view.getChildren()[1]);
+    expect(showChange).toHaveBeenCalledOnce();
+
+    await view.open(view.getChildren()[0]);
+    expect(commands.executeCommand).toHaveBeenCalledWith('etcdList.connectTo', {
+      source: connected.source,
+    });
+    expect(request).toHaveBeenCalledTimes(reads);
+  },
+);

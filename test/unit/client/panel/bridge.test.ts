@@ -353,6 +353,16 @@ describe('pasted errors', () => {
     expect(server.asked).toEqual([]);
   });
 
+  it.each([
+    ['etcdserver: no leader\n', '"etcdserver: no leader"'],
+    ['starting\n\n  etcdserver: no leader\nstopped', '"etcdserver: no leader" and 2 more lines'],
+    ['kubectl get pods --token=s3cret\n401', '"kubectl get pods --token=******" and 1 more line'],
+    ['a '.repeat(200), `"${'a '.repeat(80)}…"`],
+  ])('come with a quotation of %j', async (text, quote) => {
+    const { ask } = await setup(new FakeServer({}));
+    expect(await ask('examineText', { text })).toMatchObject({ quote });
+  });
+
   it('come with the last path of the text', async () => {
     const { ask } = await setup(new FakeServer({}));
     const found = await ask('examineText', { text: 'INF calling: /api/v1/pods?limit=5' });
