@@ -11,8 +11,7 @@ import { requireOrSkip } from '#test/requireOrSkip';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { openWalkthrough, pressInStep, rowMenu, treeRow } from './support/explorer';
-import { ListPanel } from './support/panel';
-import { connectByPalette } from './support/parts';
+import { ListPanel, type QueryText } from './support/panel';
 import { pod, pods } from './support/pods';
 import { startTeamCluster, type TeamCluster } from './support/teamCluster';
 import { until } from './support/waiting';
@@ -101,11 +100,7 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
   describeVSCode([newestVSCode], options, (workbench) => {
     const backup = (): string => join(workbench().folder.path, 'backup.db');
 
-    async function type(
-      panel: ListPanel,
-      field: 'resource' | 'namespace' | 'Filter',
-      text: string,
-    ) {
+    async function type(panel: ListPanel, field: QueryText | 'Filter', text: string) {
       const { keyboard } = workbench().page;
       await panel.field(field).click();
       await keyboard.press('ControlOrMeta+A');
@@ -181,7 +176,11 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       copyFileSync(SHOP, backup());
       await code.palette('View: Show Explorer');
       await rowMenu(code, /^backup\.db/, 'Open etcd snapshot', code.statusBarItem(/backup\.db/));
-      await connectByPalette(code, /prod/);
+      // The command ends by moving the focus to the side bar, which would close a quick pick.
+      await code.page
+        .locator('.monaco-list:focus', { has: treeRow(code, /^replicasets/) })
+        .waitFor();
+      await treeRow(code, /^prod /).click();
       await code.statusBarItem(/^etcd prod/).waitFor();
       const again = treeRow(code, /^Search again/);
       await again.waitFor();
@@ -189,12 +188,13 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       await again.click();
       await again.waitFor({ state: 'detached' });
       await deleted.waitFor();
+      await code.page.locator('.part.panel [role=tree]:focus').waitFor();
       await code.palette('View: Toggle Panel Visibility');
     });
 
     it('opens a backup again that cp has overwritten', async () => {
       const code = workbench();
-      await connectByPalette(code, /backup\.db/);
+      await treeRow(code, /^backup\.db/).click();
       await treeRow(code, /^replicasets/).waitFor();
       writeFileSync(backup(), gunzipSync(readFileSync(OTHER_BACKUP)));
       const panel = await ListPanel.open(code);
@@ -230,9 +230,10 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       await panel.row('default').waitFor();
       expect(await panel.field('Filter').inputValue()).toBe('');
 
-      await panel.run({ resource: 'pods', resourceVersion: SHOP_REVISION });
+      await type(panel, 'resourceVersion', SHOP_REVISION);
+      await panel.run({ resource: 'pods' });
       await panel.footerSays(/^1 row/);
-      await connectByPalette(code, /shop/);
+      await treeRow(code, /^shop/).click();
       await code.statusBarItem(/^shop · /).waitFor();
       await expect.poll(() => panel.field('resourceVersion').inputValue()).toBe('');
       await panel.run();
@@ -269,7 +270,6 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
 
     it("marks a context's counts as estimates", async () => {
       const code = workbench();
-      await code.palette('View: Show LIST Explorer');
       await treeRow(code, /^namespaces ~\d/).waitFor();
       await code.screenshot('estimated counts');
     });
