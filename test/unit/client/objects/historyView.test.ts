@@ -104,7 +104,7 @@ it('offers a recovery only for a deleted Kubernetes object whose last state is s
 });
 
 it('marks a deleted object that exists again', async () => {
-  const change = { revision: '8', type: 'deleted', key: '/a' };
+  const change = { revision: '8', type: 'deleted', key: '/a', name: 'a' };
   const changes = [change, { ...change, existsAgain: true }];
   const request = vi.fn().mockResolvedValue({ ...history, changes });
   const status = { state: 'connected', name: 'prod' } as ConnectionStatus;

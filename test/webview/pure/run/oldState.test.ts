@@ -19,7 +19,7 @@ const reconnect = [CLOSED, status(data.connected('prod', false, 1))];
 
 function list(patch: Partial<ListQuery>): Message[] {
   const query = { ...emptyQuery, ...patch };
-  const start = { listId: 'l', at: 1, follow: false, cause: 'fresh', continueToken: '' } as const;
+  const start = { listId: 'l', at: 1, extent: 1, cause: 'fresh' } as const;
   return [
     { type: 'edit', patch: query },
     { type: 'run', query, ...start },
