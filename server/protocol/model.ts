@@ -118,6 +118,8 @@ export interface ListRow {
   readonly lease?: string;
   /** Only in a list of every kind on a context: whether the row's kind selects Pods, or is Node. */
   readonly leadsToPods?: boolean;
+  /** The object has a `deletionTimestamp`. */
+  readonly isBeingDeleted?: true;
   /** For a search: the first field that has the text. */
   readonly foundIn?: string;
   /** For a watch: the writers and fields of the object's latest changes, newest first. */

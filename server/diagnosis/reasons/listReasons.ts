@@ -272,6 +272,32 @@ export const LIST_REASONS: readonly Reason[] = [
       'Use a selector, or pages without resourceVersion=0. If small requests fail too, check etcd.',
   },
   {
+    id: 'discovery-fails',
+    fault: 'unknown',
+    line: /unable to retrieve the complete list of server APIs: ([\w.-]{1,253})/,
+    title: (name) => `the discovery of ${name || 'an API group'} fails`,
+    meaning: 'Clients miss its resources, and a namespace cannot finish its deletion meanwhile.',
+    advice: '"kubectl get apiservices" shows whether it is available, and who serves it.',
+  },
+  {
+    id: 'namespace-has-content',
+    fault: 'unknown',
+    line: /Some resources are remaining: ([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d/,
+    title: (name) => `a namespace that is being deleted still has ${name || 'objects'}`,
+    meaning: 'It stays Terminating until all its objects are gone.',
+    advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and says what holds them.',
+  },
+  {
+    id: 'namespace-has-finalizers',
+    fault: 'unknown',
+    line: /namespace has finalizers remaining: ([\w./-]{1,317}) in \d/,
+    title: (name) =>
+      `${name ? `the finalizer ${name}` : 'a finalizer'} holds objects in a Terminating namespace`,
+    meaning: 'The controller of a finalizer removes it once it has cleaned up after the object.',
+    advice:
+      'Check that controller and its log. "etcd-list get /registry/ -n NAMESPACE" lists the objects.',
+  },
+  {
     id: 'server-unavailable',
     fault: 'unknown',
     line: /apiserver is shutting down|apiserver cacher is stopped|etcdserver: server stopped|the server is currently unable to handle the request/,

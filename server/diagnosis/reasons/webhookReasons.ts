@@ -152,7 +152,7 @@ export const WEBHOOK_REASONS: readonly Reason[] = [
     id: 'aggregated-api',
     fault: 'aggregatedApi',
     status: { code: 503, path: /^\/apis\/([^/?.]+\.[^/?]+)\// },
-    line: /(?<![\w.-])v\d\w{0,12}\.([\w.-]{1,253})"? failed with: (?:failing or missing response|.{0,400}?ResponseCode: 50[234])|stale GroupVersion discovery: ([\w.-]+)|resource list for ([\w.-]+)\/\w+: the server is currently unable|unable to handle the request \(get [\w-]+\.((?:\w+\.)?metrics\.k8s\.io)|round_trippers\.go.{0,200}?\/apis\/([\w-]+\.[\w.-]+)\/v\w+(?:\?\S*)? (?:status=")?503 /,
+    line: /(?<![\w.-])v\d\w{0,12}\.([\w.-]{1,253})"? failed with: (?:failing or missing response|.{0,400}?ResponseCode: 50[234])|stale GroupVersion discovery: ([\w.-]+)|list of server APIs: ([\w-]+\.[\w.-]+)\/\w+: the server is currently unable|resource list for ([\w.-]+)\/\w+: the server is currently unable|unable to handle the request \(get [\w-]+\.((?:\w+\.)?metrics\.k8s\.io)|round_trippers\.go.{0,200}?\/apis\/([\w-]+\.[\w.-]+)\/v\w+(?:\?\S*)? (?:status=")?503 /,
     counters: [{ role: 'aggregatorErrors', of: 'authentications', isNamed: true }],
     details: CONNECTION_DETAILS,
     title: (name) => `${named('aggregated API', name)} is unavailable`,

@@ -1,6 +1,7 @@
 /** Quotes what an object says is wrong with it. */
 import { cellText, plainText, truncate } from '#common/text/escape';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { holdingFinalizers } from '#engine/lists/targets/deletion';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import type { ObjectProblem } from '#protocol/messages/links';
 import { MAX_CELL_LENGTH } from './rows';
@@ -38,12 +39,7 @@ const wordsOf = (value: JsonValue | undefined): string =>
   [textAt(value, 'reason'), textAt(value, 'message').trim()].filter(Boolean).join(': ');
 
 function finalizerProblems(object: JsonObject): ObjectProblem[] {
-  if (textAt(object, 'metadata', 'deletionTimestamp') === '') return [];
-
-  // A Namespace has more in its spec.
-  const names = ['metadata', 'spec']
-    .flatMap((part) => listAt(object, part, 'finalizers'))
-    .filter((name) => typeof name === 'string');
+  const names = holdingFinalizers(object) ?? [];
   return names.length > 0 ? [{ subject: 'Held by finalizers', text: names.join(', ') }] : [];
 }
 

@@ -80,7 +80,7 @@ export function toRow(
     return { ...shared, namespace: '', name: keyText(key), labels: [], created: '', value };
   }
 
-  const { namespace, name, creationTimestamp } = object.metadata;
+  const { namespace, name, creationTimestamp, deletionTimestamp } = object.metadata;
   const labels = shownLabels(object, key);
   return {
     ...shared,
@@ -88,6 +88,7 @@ export function toRow(
     name: withoutSecretData(name, object, key),
     labels,
     created: creationTimestamp ?? '',
+    ...(deletionTimestamp !== undefined && { isBeingDeleted: true }),
   };
 }
 

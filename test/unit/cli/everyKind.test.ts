@@ -179,9 +179,9 @@ describe('an empty answer', () => {
     expect((await get('-n shpo')).stderr).toMatch(/^nothing found in 9 kinds\n/);
   });
 
-  it('is the only one that asks for the namespace', async () => {
+  it('asks for no namespace for -o name with rows, or for -A', async () => {
     const { get, requests } = await cluster();
-    await get(PREVIEW);
+    await get(`${PREVIEW} -o name`);
     await get('-A -l a=b');
     expect(requests.filter(({ url }) => /namespaces\/\w*$/.test(url!))).toEqual([]);
   });
@@ -340,8 +340,8 @@ describe('a dead version of a group', () => {
   it("fails a group of Kubernetes' own, since one server has all its versions", async () => {
     const versions = [{ groupVersion: 'apps/v2' }, { groupVersion: 'apps/v1' }];
     const { get, lists } = await cluster(({ pathname }) => {
-      if (pathname === '/apis')
-        return { status: 200, body: { groups: [{ name: 'apps', versions }] } };
+      const groups = [{ name: 'apps', versions }];
+      if (pathname === '/apis') return { status: 200, body: { groups } };
       return pathname === '/apis/apps/v2' ? refusal(500, '') : undefined;
     });
     expect((await get(PREVIEW)).stderr).toContain('Failed: *.apps');
@@ -462,7 +462,8 @@ it('counts a repeat after a closed connection', async () => {
     return undefined;
   });
   const { stderr, code } = await get(PREVIEW);
-  expect([code, requests.length]).toEqual([0, 18]);
+  // The last request reads the Namespace, and is no part of the list.
+  expect([code, requests.length]).toEqual([0, 19]);
   expect(stderr).toContain('18 requests to the API server');
 });
 
@@ -475,7 +476,8 @@ it('counts a repeat after 429, and drops the warnings of single kinds', async ()
     return { status: 200, body: { kind: 'PodTemplateList', items: [] }, headers };
   });
   const { stderr, code } = await get(PREVIEW);
-  expect([code, requests.length]).toEqual([0, 18]);
+  // The last request reads the Namespace, and is no part of the list.
+  expect([code, requests.length]).toEqual([0, 19]);
   expect(stderr).toContain('18 requests to the API server');
   expect(stderr).not.toContain('deprecated');
 });

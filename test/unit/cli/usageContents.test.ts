@@ -82,6 +82,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     ['Pod', {}, { status: { history: [{ note: text(9) }] } }, 'status.history'],
     ['Pod', {}, { spec: { a: { b: { c: text(9) } } } }, 'spec.a.b'],
     ['Secret', { annotations: { private: text(9) } }, {}, 'metadata.annotations'],
+    ['Pod', { labels: { a: text(1) }, annotations: { a: text(1) } }, {}, undefined],
     ['Secret', {}, { data: { private: text(9) } }, 'data'],
     [
       'Pod',

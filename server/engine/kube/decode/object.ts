@@ -76,6 +76,11 @@ export function readFields(object: StoredObject): void {
 export const namesOf = (object: StoredObject): ObjectNames =>
   object instanceof WireObject ? object.names : object.metadata;
 
+/** Whether an object has a `deletionTimestamp`. Decodes the metadata only if it seems to. */
+export const isBeingDeleted = (object: StoredObject): boolean =>
+  (!(object instanceof WireObject) || object.mayBeDeleted) &&
+  object.metadata.deletionTimestamp !== undefined;
+
 /** What selectors look at: the object's labels and fields, looked up one by one where that is cheaper. */
 export function attributesOf(object: StoredObject): {
   readonly labels: StringSet;

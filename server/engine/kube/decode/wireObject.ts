@@ -21,6 +21,8 @@ import { WireReader, WireType } from './wire';
 import { findLabel } from './wirePositions';
 import type { StoredObject } from './storedObject';
 
+const DELETION_TIMESTAMP = 9;
+
 /** What objects of one type share. */
 export interface WireKind {
   readonly apiVersion: string;
@@ -84,6 +86,20 @@ export class WireObject implements StoredObject {
 
     this.knownNames ??= readMetadata(this.raw, this.kind, true);
     return this.knownNames;
+  }
+
+  /** False if the metadata has no `deletionTimestamp`. Reads no text. */
+  get mayBeDeleted(): boolean {
+    if (this.knownMetadata) return true;
+
+    let hasField = false;
+    eachObjectMeta(this.raw, this.kind, (reader) => {
+      while (reader.next('ObjectMeta')) {
+        hasField ||= reader.field === DELETION_TIMESTAMP;
+        reader.skip();
+      }
+    });
+    return hasField;
   }
 
   get identity(): ObjectIdentity {

@@ -1,6 +1,12 @@
 /** Reads whether an object is being deleted, and what holds it. */
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { listAt, textAt } from './jsonFields';
+import { listAt, textAt, valueAt } from './jsonFields';
+
+/** When a deletion began, in ms since 1970. The object's mark, `markedAt`, is the end of its grace period. */
+export function deletionStart(markedAt: number, object: JsonObject | undefined): number {
+  const grace = valueAt(object, 'metadata', 'deletionGracePeriodSeconds');
+  return typeof grace === 'number' ? markedAt - 1000 * grace : markedAt;
+}
 
 /** The finalizers that hold an object. Undefined unless it is being deleted. `object` must be masked already. */
 export function holdingFinalizers(object: JsonObject | undefined): string[] | undefined {

@@ -19,6 +19,8 @@ interface Stored {
   readonly path: string;
   readonly kB: number;
   readonly object?: object;
+  /** The number of objects that it stands for in a sample. */
+  readonly weight?: number;
 }
 
 const many = (count: number, each: (i: number) => Stored): Stored[] =>
@@ -41,10 +43,10 @@ async function measure(
   rest: Partial<EtcdUsage> = {},
 ) {
   const totals = new UsageTotals('/registry');
-  for (const { path, kB, object } of objects) {
+  for (const { path, kB, object, weight = 1 } of objects) {
     const key = utf8(`/registry/${path}`);
     totals.addKey(key);
-    totals.addObject({ key, value: utf8(JSON.stringify(object ?? {}).padEnd(1000 * kB)) }, 1);
+    totals.addObject({ key, value: utf8(JSON.stringify(object ?? {}).padEnd(1000 * kB)) }, weight);
   }
 
   for (const history of histories) totals.addHistory(history);
@@ -185,6 +187,17 @@ describe('owners', () => {
     expect(json.largestObjects.map(({ owner }) => owner)).toEqual(['Map world', null]);
     const notes = etcdReport(usage, { top: 'page' }).objects.map(({ note }) => note);
     expect(notes).toEqual(['owned by Map world', undefined]);
+  });
+
+  it('are counted with ~ in a sample', async () => {
+    const owned = { ...small, object: ownedBy('Job', 'one'), weight: 10 };
+    const { text, json } = await measure(
+      [owned, { path: 'configmaps/a/b', kB: 1, weight: 400 }],
+      [],
+      oneResource,
+    );
+    expect(text).toContain('~400 of the ~410 configmaps have no ownerReferences');
+    expect(json.resources[0]?.contents).toMatchObject({ exact: false, withOwner: 10 });
   });
 
   it('get no column if no object has one', async () => {

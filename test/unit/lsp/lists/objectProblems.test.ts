@@ -75,7 +75,7 @@ it('names finalizers only while they hold a deleted object', () => {
   const spec = { finalizers: ['kubernetes'] };
   expect(lines({ metadata, spec })).toEqual([]);
   expect(lines({ metadata: { deletionTimestamp } })).toEqual([]);
-  expect(lines({ metadata: { ...metadata, deletionTimestamp }, spec })).toEqual([
+  expect(lines({ kind: 'Namespace', metadata: { ...metadata, deletionTimestamp }, spec })).toEqual([
     'Held by finalizers | example.com/drain, kubernetes',
   ]);
 });

@@ -110,7 +110,10 @@ export class GridRow implements VirtualRow<GridItem> {
     const mark =
       change && this.look().isWatching && now - change.at < MARK_MS ? change.kind : undefined;
     setAttribute(this.element, 'data-change', mark);
-    this.setMark(later ? laterText([revision]) : mark && `just ${mark}`);
+    this.element.classList.toggle('being-deleted', row.isBeingDeleted === true);
+    const event = later ? laterText([revision]) : mark && `just ${mark}`;
+    const texts = [row.isBeingDeleted && 'being deleted', event].filter(Boolean);
+    this.setMark(texts.join(', ') || undefined);
   }
 
   /** Explains the row's mark in a tooltip and to screen readers. */
@@ -121,7 +124,7 @@ export class GridRow implements VirtualRow<GridItem> {
 
   private fillDivider(revision: string | null): void {
     setText(this.divider, `Rows below were ${laterText([revision])}`);
-    this.element.classList.remove('later');
+    this.element.classList.remove('later', 'being-deleted');
     this.element.removeAttribute('data-change');
     this.setMark(undefined);
   }

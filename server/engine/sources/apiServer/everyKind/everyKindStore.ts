@@ -6,13 +6,13 @@ import type { Page } from '#engine/lists/run';
 import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
 import type { ListHooks, ListItem, ListOptions } from '#engine/store/interfaces';
 import type { KindsGap, KindsSearched } from '#protocol/queries/kindsSearched';
-import type { OpenOptions } from '../../source';
+import type { NamespaceRead, OpenOptions } from '../../source';
 import { EMPTY_PAGE } from '../apiServerStore';
 import { AllNamespacesError, lacksPermission, UntriedKindsError } from '../client/errors';
 import type { GetPath } from '../client/kubectl';
 import { ignoreReadFailure } from '../discovery';
 import { EVERYDAY_RESOURCES } from '../refusals';
-import { lacksNamespace } from '../smallReads';
+import { readNamespace } from '../smallReads';
 import { findKinds } from './findKinds';
 import { Gaps, reasonOf } from './gaps';
 import { KindReader } from './kindReader';
@@ -39,6 +39,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
   private startedAt = 0;
   /** May exceed `maxRows`, which then shows that the list is cut off. */
   private matches = 0;
+  private namespace: Promise<NamespaceRead> | undefined;
 
   constructor(
     private readonly server: KindsServer,
@@ -71,6 +72,12 @@ export class EveryKindStore implements PageStore<StoredValue> {
     }
   }
 
+  /** Reads the list's Namespace, at most once. */
+  readNamespace(get = this.server.get): Promise<NamespaceRead> {
+    this.namespace ??= readNamespace(get, this.list.request.namespace).catch(ignoreReadFailure);
+    return this.namespace;
+  }
+
   private async search(hooks: ListHooks<StoredValue>): Promise<KindsSearched> {
     const { reader, progress } = this;
     const { namespace, contains } = this.list.request;
@@ -94,8 +101,11 @@ export class EveryKindStore implements PageStore<StoredValue> {
     }
 
     const mayBeTypo = this.matches === 0 && namespace !== '';
-    const isMissing =
-      mayBeTypo && (await lacksNamespace(reader.get, namespace).catch(ignoreReadFailure));
+    const isMissing = mayBeTypo && (await this.readNamespace(reader.get)) === 'missing';
+
+    // A server that kept failing gets no further request.
+    const hasGivenUp = gaps.all.some(({ why }) => why === 'notTried');
+    if (hasGivenUp) this.namespace ??= Promise.resolve(undefined);
     return {
       searched,
       gaps: gaps.all,

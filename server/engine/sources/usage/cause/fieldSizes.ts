@@ -66,9 +66,9 @@ function visitMembers(value: JsonValue, parent: readonly string[], add: AddField
 function visitMessage(reader: WireReader, shape: Shape, parent: string[], add: AddField): void {
   while (reader.next(shape.name)) {
     const field = shape.byNumber.get(reader.field);
-    if (field && reader.wireType === WireType.bytes)
-      {visitField(reader.message(), field, parent, add);}
-    else reader.skip();
+    if (field && reader.wireType === WireType.bytes) {
+      visitField(reader.message(), field, parent, add);
+    } else reader.skip();
   }
 }
 
@@ -106,7 +106,9 @@ export function findLargestField(
     .flatMap(({ shares }) => [...shares.keys()])
     .filter((each) => shareOf(each) > 1 / 2)
     .sort((a, b) => b.length - a.length);
-  if (id === undefined) return undefined;
+
+  // Every small object is mostly metadata.
+  if (id === undefined || id === 'metadata') return undefined;
 
   const field = { steps: id.split(SEPARATOR), share: shareOf(id) };
   if (id !== MANAGED_FIELDS) return field;
