@@ -135,7 +135,7 @@ export function referenceIn(text: string): string | undefined {
 
 /** Whether a text that is no reference was meant as one. No token has a brace. */
 export function hasStrayBrace(text: string): boolean {
-  return /^[\w.{}-]*$/.test(text) && /[{}]/.test(text);
+  return /^[\w.{} -]*$/.test(text) && /[{}]/.test(text);
 }
 
 export function referenceTo(name: string): string {

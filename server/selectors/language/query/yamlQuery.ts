@@ -398,6 +398,10 @@ function wordInValue(
 
     // Without quotes, YAML reads a reference as a mapping. Its completion adds them.
     const isReference = field.name === 'continue' && typed.startsWith('{');
+
+    // A completion would become a part of a tag or an alias, as in `!app`.
+    if (!isReference && !/^\w*$/.test(typed)) continue;
+
     const rest = isReference ? splitLineAt(source, offset).behind.trimEnd() : '';
     return valueWord(field, verbatimText(typed + rest, offset - typed.length, 'yaml'));
   }

@@ -158,6 +158,18 @@ it.each([
   expect(afterTab).toBe(above + wanted);
 });
 
+it.each([
+  ['!|', '!'],
+  ['!ti|', '!ti'],
+  ['*a,|', '*a,'],
+  ['"!ti|"', '"!tier"'],
+  ['app,!ti|', 'app,!tier'],
+  ['ti|', 'tier'],
+])('completes a selector in YAML only where YAML reads it as text: %s', async (typed, wanted) => {
+  const above = 'resource: pods\nlabelSelector: ';
+  expect((await completeAt(above + typed)).afterTab).toBe(above + wanted);
+});
+
 it('leaves out the braces that follow the cursor, and so replaces nothing there', async () => {
   const { written } = await completeAt('# @name a\nlist pods\n###\nlist pods --continue={{|}}');
   expect(written).toBe('{{a.continue');

@@ -655,6 +655,11 @@ describe('a JSON manifest', () => {
     expect((await completeAt(json(text), shopBeside)).afterTab).toBe(json(wanted));
   });
 
+  it('gets no label where the braces are missing', async () => {
+    const text = json('').replace('{}', '\n    |');
+    expect((await completeAt(text, shopBeside)).labels).toEqual([]);
+  });
+
   it('filters by the text without quotes', async () => {
     const stored = storedIn(indexOf([{ labels: { app: 'live' } }]));
     expect((await completeAt(json('"app": |'), { stored })).filters).toEqual(['live']);

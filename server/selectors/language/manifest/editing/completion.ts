@@ -267,9 +267,9 @@ export class CompletionFinder {
 
   /** Undefined unless the map holds nothing but the word at the cursor. `key` is inserted above the labels. */
   private layoutIn(value: YamlValue, anchor: Span, key = ''): LabelsLayout | undefined {
-    const { text, lineEnd } = this.tree;
+    const { text, lineEnd, isJson } = this.tree;
     const { node, span } = value;
-    if (isScalar(node) && text.slice(anchor.end, span.start).includes('\n')) {
+    if (!isJson && isScalar(node) && text.slice(anchor.end, span.start).includes('\n')) {
       const separator = lineEnd + ' '.repeat(columnOf(text, span.start) + (key === '' ? 0 : 2));
       return { before: key && `${key}:${separator}`, separator, after: '' };
     }

@@ -41,6 +41,11 @@ describe('a reference to the token of another query', () => {
     },
   );
 
+  it('gets that message also with blanks inside its braces', () => {
+    const text = `# @name a\n${page}\n###\n${page} --continue='{{ a.continue }}}'`;
+    expect(found(text).map((each) => each[2])).toEqual([expect.stringContaining('two braces')]);
+  });
+
   it.each(['a.continue', `'{"v":1}'`, '"${TOKEN}"'])('is not what %s is taken for', (token) => {
     const text = `# @name a\n${page}\n###\n${page} --continue=${token}`;
     expect(found(text)).not.toEqual([]);
