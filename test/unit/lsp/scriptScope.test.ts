@@ -78,6 +78,19 @@ it.each([
 });
 
 it.each([
+  ['prod: export KUBECONFIG = eu.yaml', UNKNOWN],
+  ['override export KUBECONFIG ?= eu.yaml', UNKNOWN],
+  ['KUBECONFIG := eu.yaml', UNKNOWN],
+  ['KUBECONFIG ?= eu.yaml', SHOP],
+  ['# export KUBECONFIG = eu.yaml', SHOP],
+  ['EU_KUBECONFIG = eu.yaml', SHOP],
+  ['HELM = env KUBECONFIG=eu.yaml helm', SHOP],
+  ['prod:\n\tenv KUBECONFIG=eu.yaml helm list', SHOP],
+])("trusts a Makefile's cluster only if it gives recipes no KUBECONFIG: %j", (other, scope) => {
+  expect(scopeOf(`${other}\na:\n\tkubectl get pods -n shop -l a=b`, 'makefile')).toEqual(scope);
+});
+
+it.each([
   ['source env.sh', UNKNOWN],
   ['[ -f .env ] && . ./.env', UNKNOWN],
   ['if true; then STAGE=prod source env.sh; fi', UNKNOWN],
