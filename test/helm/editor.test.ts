@@ -505,6 +505,7 @@ spec:
       ...WITH_SUBCHART,
       ...below('charts/lib', library),
       'templates/front.yaml': front,
+      'charts/cache/templates/back.yaml': service(LABELS, '-back'),
       'values.yaml': '\n\napp: a\n',
       'charts/cache/values.yaml': '\n\napp: a\n',
     };
@@ -515,8 +516,15 @@ spec:
       return found.map(({ uri }) => uri.replace(/.*\/oven\/|templates\//g, '')).sort();
     };
 
-    const ofCache = ['charts/cache/deployment.yaml', 'charts/cache/service.yaml', 'front.yaml'];
-    const ofOven = ['deployment.yaml', 'front.yaml', 'service.yaml'];
+    // The subchart's Service `back` calls a helper of its parent.
+    const back = 'charts/cache/back.yaml';
+    const ofCache = [
+      back,
+      'charts/cache/deployment.yaml',
+      'charts/cache/service.yaml',
+      'front.yaml',
+    ];
+    const ofOven = [back, 'deployment.yaml', 'front.yaml', 'service.yaml'];
     const all = [...new Set([...ofCache, ...ofOven])].sort();
     const expected = {
       'templates/_helpers.tpl': ofOven,

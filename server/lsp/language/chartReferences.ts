@@ -58,7 +58,7 @@ export function referencesInChart(
   const text = document.getText();
   if (!isTemplate(path) || basename(path).startsWith('_')) {
     const key = keyAt(text, offset)?.name;
-    const readsFile = readersOf(path, templates);
+    const readsFile = readersOf(path, text, templates);
     return usersOf(templates, ({ keys, selected = [] }, template) => {
       const isConcerned = readsFile(template) || selected.some((each) => readsFile(each.path));
       return isConcerned ? keys.find((each) => each === key) : undefined;
@@ -80,7 +80,11 @@ export function referencesInChart(
 }
 
 /** Returns a test for whether a template takes its labels from this file of helpers or values. */
-function readersOf(file: string, templates: Templates): (template: string) => boolean {
+function readersOf(
+  file: string,
+  text: string,
+  templates: Templates,
+): (template: string) => boolean {
   const chart = findChart(file) ?? '';
 
   // A chart's values also reach its subcharts.
@@ -89,7 +93,12 @@ function readersOf(file: string, templates: Templates): (template: string) => bo
   // A library chart prints nothing itself, and has its helpers for the others.
   const isOwn = (template: string): boolean => chartOfTemplate(template) === chart;
   const isLibrary = ![...templates].some(([path, { isOrigin }]) => !isOrigin && isOwn(path));
-  return (template) => isLibrary || isOwn(template);
+
+  // Helm lets a template call the helpers of any chart in the release.
+  const names = Array.from(text.matchAll(/\bdefine\s+("[^"\n]+")/g), ([, name = '']) => name);
+  const callsHelper = (template: string): boolean =>
+    names.some((name) => templates.get(template)?.text.includes(name));
+  return (template) => isLibrary || isOwn(template) || callsHelper(template);
 }
 
 /** Where each selector has the key that `usedKey` returns for it, or else its own key. */
