@@ -13,7 +13,11 @@ import { chosenReleases } from '../support/runner/releases.mjs';
 const releases = {
   1.151: { codeServer: '4.151.0', node: '24.24.1' },
   // The oldest that package.json supports.
-  1.105: { codeServer: '4.105.1', node: '22.19.0', replaced: { ripgrep: '1.18.0', watcher: '2.5.1' } },
+  1.105: {
+    codeServer: '4.105.1',
+    node: '22.19.0',
+    replaced: { ripgrep: '1.18.0', watcher: '2.5.1' },
+  },
 };
 
 export const newestVSCode = '1.151';

@@ -223,7 +223,7 @@ let restartable: string | undefined;
 
 function restartableScript(): string {
   const entryPoints = [join(import.meta.dirname, 'restartable.ts')];
-  restartable ??= buildSync({ entryPoints, bundle: true, target: 'chrome124', write: false })
+  restartable ??= buildSync({ entryPoints, bundle: true, target: 'chrome138', write: false })
     .outputFiles.map(({ text }) => text)
     .join('');
   return restartable;
