@@ -88,6 +88,14 @@ describe.each([
     }
   });
 
+  it('lists every kind of one namespace', async () => {
+    const keys = entries.map(([key]) => key).filter((key) => key.includes('/web/'));
+    for (const flags of [[], ['--limit=0'], ['--limit=2', '--follow']]) {
+      const { stdout } = await run('get', '/registry/', '-nweb', '--keys-only', ...flags);
+      expect([flags, stdout.trim().split('\n')]).toEqual([flags, keys.toSorted()]);
+    }
+  });
+
   it('refuses history', async () => {
     const { code, stderr } = await run('history', 'pods');
     expect(code).toBe(2);

@@ -1,13 +1,5 @@
 /** Finds where a namespace's keys are below the storage root, so that a list of it need not read all. */
-import {
-  concatBytes,
-  copyBytes,
-  equalBytes,
-  latin1,
-  nextKey,
-  prefixEnd,
-  utf8,
-} from '#common/cluster/bytes';
+import { concatBytes, equalBytes, latin1, nextKey, prefixEnd, utf8 } from '#common/cluster/bytes';
 import { sideBySide } from '#common/time/sideBySide';
 import { resourceOfPrefix, rootBytes } from '#engine/kube/resources/resources';
 import { UNSEEN_VALUE_BYTES, type KeyRange } from '#engine/store/reads/readPages';
@@ -17,9 +9,6 @@ import type { PreparedList } from '../prepare';
 import { MAX_PREFIXES, slashAfterPrefix } from './discover';
 
 type Reading = Pick<KeyRange, 'etcd' | 'signal'>;
-
-/** Where the keys of a prefix have their namespace. */
-type Layout = 'namespaced' | 'cluster' | 'unknown';
 
 /** Whether the list is of one namespace in the whole storage root. */
 export const isOfWholeNamespace = ({ request, keyPrefix }: PreparedList, root: string): boolean =>
@@ -37,54 +26,43 @@ export async function findNamespaceRanges(
 ): Promise<Spans> {
   const findSlash = (key: Uint8Array): number => slashAfterPrefix(root, key);
   const { children, keysLeft } = await walkKeys(from, root, { findSlash, limit });
-  const candidates: KeySpan[] = [];
-  let whole: KeySpan | undefined;
-  for (const child of children) {
-    const layout = layoutOf(child, root);
-    if (layout === 'unknown') {
-      // Neighbours are read together, since each stray key is a prefix of its own.
-      if (whole) candidates.pop();
-      whole = { start: whole?.start ?? child.prefix, end: endOf(child) };
-      candidates.push(whole);
-      continue;
-    }
-
-    whole = undefined;
-    const start = concatBytes(child.prefix, utf8(`${namespace}/`));
-    if (layout === 'namespaced') candidates.push({ start, end: prefixEnd(start) });
-  }
-
+  const candidates = children
+    .flatMap((child) => folderOf(child, root, namespace) ?? [])
+    .map(spanOf);
   const [lastChild, end] = [children.at(-1), prefixEnd(root)];
   if (lastChild && keysLeft > 0) candidates.push({ start: endOf(lastChild), end });
 
   // The list reads one range after another, so this round trip spares it one for each empty range.
-  const trimmed = await sideBySide(candidates, (span) => fromFirstKey(from, span));
-  const spans = trimmed.filter((span) => span !== undefined);
+  const isUsed = await sideBySide(candidates, (span) => hasKeys(from, span));
+  const spans = candidates.filter((_, i) => isUsed[i]);
   const last = spans.at(-1);
-  const following = last && (await fromFirstKey(from, { start: last.end, end }));
-  return { spans, isFollowed: following !== undefined };
+  const isFollowed = last !== undefined && (await hasKeys(from, { start: last.end, end }));
+  return { spans, isFollowed };
 }
 
 const endOf = ({ prefix, isKey }: Child): Uint8Array =>
   isKey ? nextKey(prefix) : prefixEnd(prefix);
 
-function layoutOf({ prefix, firstKey, isKey }: Child, root: Uint8Array): Layout {
+/** A span is a whole folder: kine reads far more for any other range, or skips its first key. */
+const spanOf = (folder: Uint8Array): KeySpan => ({ start: folder, end: prefixEnd(folder) });
+
+/** The part of a prefix that can have the namespace's keys. Undefined if its keys name no namespace. */
+function folderOf(child: Child, root: Uint8Array, namespace: string): Uint8Array | undefined {
+  const { prefix, firstKey, isKey } = child;
+  if (isKey) return undefined;
+
   const owner = resourceOfPrefix(latin1(prefix.subarray(root.length)));
   const segments = latin1(firstKey.subarray(prefix.length)).split('/').length;
-  if (isKey || owner.type !== 'resource' || segments > 2) return 'unknown';
+  if (owner.type !== 'resource' || segments > 2) return prefix;
 
   // A custom resource may have changed its scope, and left keys of both forms.
   const { namespaced = true } = owner.resource;
-  if (namespaced) return 'namespaced';
-  return segments === 1 ? 'cluster' : 'unknown';
+  if (namespaced) return concatBytes(prefix, utf8(`${namespace}/`));
+  return segments === 1 ? undefined : prefix;
 }
 
-/** Undefined for a span without keys. */
-async function fromFirstKey(
-  { etcd, signal }: Reading,
-  { start, end }: KeySpan,
-): Promise<KeySpan | undefined> {
+async function hasKeys({ etcd, signal }: Reading, { start, end }: KeySpan): Promise<boolean> {
   const range = { key: start, rangeEnd: end, limit: 1n, keysOnly: true };
-  const [first] = (await etcd.range(range, { signal, expectedBytes: UNSEEN_VALUE_BYTES })).kvs;
-  return first && { start: copyBytes(first.key), end };
+  const { kvs } = await etcd.range(range, { signal, expectedBytes: UNSEEN_VALUE_BYTES });
+  return kvs.length > 0;
 }

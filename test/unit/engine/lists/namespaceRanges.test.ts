@@ -203,12 +203,11 @@ it('still shows a root that is a key', async () => {
 });
 
 it.each<[string, string[], string[], number?]>([
-  ['an unknown prefix', ['novelties/a/x', 'novelties/z/x'], ['novelties/a/x novelties0']],
-  ['deeper keys', ['a.io/dials/root/shop/x'], ['a.io/dials/root/shop/x a.io/dials0']],
-  ['a namespace where none belongs', ['minions/shop/x'], ['minions/shop/x minions0']],
-  ['a key with the name of a resource', ['pods'], ['pods pods\0']],
-  ['stray keys, together', ['a', 'b', 'c/d', 'pods/x/y', 'q'], ['a c0', 'q q\0']],
-  ['what follows the limit', ['events/x/y', 'pods/x/y', 'roles/x/y'], ['pods/x/y /registry0'], 1],
+  ['an unknown prefix', ['novelties/a/x', 'novelties/z/x'], ['novelties/ novelties0']],
+  ['deeper keys', ['a.io/dials/root/shop/x'], ['a.io/dials/ a.io/dials0']],
+  ['a namespace where none belongs', ['minions/shop/x'], ['minions/ minions0']],
+  ['each folder between single keys', ['a', 'b/x', 'c/x', 'pods', 'q'], ['b/ b0', 'c/ c0']],
+  ['what follows the limit', ['events/x/y', 'pods/x/y', 'roles/x/y'], ['events0 /registry0'], 1],
 ])('reads %s as one range', async (_, paths, expected, limit) => {
   const etcd = memoryEtcd(paths.map((path) => [`/registry/${path}`, utf8('')]));
   const { spans } = await findNamespaceRanges({ etcd, signal }, utf8('/registry/'), 'shop', limit);
