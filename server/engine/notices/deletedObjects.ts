@@ -26,8 +26,8 @@ const NO_DEADLINE = -Infinity;
 export interface EndedList {
   readonly opened: Pick<OpenList, 'readNamespace'>;
   readonly now: number;
-  /** The revision that was listed, if the user chose one. */
-  readonly revision?: bigint | undefined;
+  /** The revision that was listed, which may be an old one. */
+  readonly revision: bigint | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -148,3 +148,25 @@ it.each([
   const { stderr } = await on(`--snapshot=${etcd.save()}`)('get pods -A');
   expect(stderr.includes('being deleted')).toBe(isNoted);
 });
+
+it('describes the namespace as it was at the revision of the list', async () => {
+  const { put, remove, sources } = await startSavedDemo();
+  const store = (each: KubeObject): number => put(utf8Lossy(keyOf(each)), JSON.stringify(each));
+  store(object('Namespace', 'other'));
+  store(object('Namespace', 'yard'));
+  const revision = store(object('ConfigMap', 'a'));
+  remove('/registry/configmaps/yard/a');
+  remove('/registry/namespaces/yard');
+  const exact = `--resource-version=${revision} --resource-version-match=Exact`;
+  for (const source of sources()) {
+    const { stdout, stderr } = await on(source)(`get /registry/ -n yard ${exact}`);
+    expect(stdout).toContain('/registry/configmaps/yard/a');
+    expect(stderr).not.toContain('no longer exists');
+  }
+});
+
+it('dates an object by its mark if its grace period is longer than any date', async () => {
+  const mark = { ...marked('2020-01-02'), deletionGracePeriodSeconds: 9e15 };
+  const { code, stderr } = await (await onEtcd([object('Pod', 'a', mark)]))('get pods -A');
+  expect([code, stderr]).toEqual([0, expect.stringContaining('since 2020-01-02 03:04:05 UTC')]);
+});

@@ -5,7 +5,10 @@ import { listAt, textAt, valueAt } from './jsonFields';
 /** When a deletion began, in ms since 1970. The object's mark, `markedAt`, is the end of its grace period. */
 export function deletionStart(markedAt: number, object: JsonObject | undefined): number {
   const grace = valueAt(object, 'metadata', 'deletionGracePeriodSeconds');
-  return typeof grace === 'number' ? markedAt - 1000 * grace : markedAt;
+  const start = new Date(markedAt - 1000 * (typeof grace === 'number' ? grace : 0)).getTime();
+
+  // A grace period can be longer than any date reaches back.
+  return Number.isNaN(start) ? markedAt : start;
 }
 
 /** The finalizers that hold an object. Undefined unless it is being deleted. `object` must be masked already. */
