@@ -68,7 +68,8 @@ export function heldLines({ search }: Recovery, options: AccountOptions): string
 
   const warning =
     'When a deletion ends, Kubernetes also deletes what the object owns, unless those ownerReferences are removed first.';
-  const place = first.namespace === '' ? [] : ['-n', first.namespace];
+  const isInOneNamespace = held.every(({ namespace }) => namespace === first.namespace);
+  const place = isInOneNamespace && first.namespace !== '' ? ['-n', first.namespace] : [];
   const uid = held.length === 1 ? first.uid : 'UID';
   return [
     ...wrapped(`${fact} ${warning} This lists what mentions it:`),

@@ -30,6 +30,18 @@ async function start() {
 }
 
 describe('an object that is still being deleted', () => {
+  it('is searched for in all namespaces if several have such objects', async () => {
+    const { write, run } = await start();
+    for (const namespace of ['shop', 'yard']) {
+      for (const mark of [{}, marked('a.example/guard')]) {
+        const metadata = { name: 'main', namespace, ...mark };
+        write(`configmaps/${namespace}/main`, { apiVersion: 'v1', kind: 'ConfigMap', metadata });
+      }
+    }
+
+    expect((await run('recover cm')).summary).toContain('get /registry/ --contains=UID');
+  });
+
   it.each(['cm main', 'cm main --revision=3', 'cm'])('opens recover %s', async (words) => {
     const { put, run } = await start();
     put('ConfigMap', 'main');
