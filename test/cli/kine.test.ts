@@ -1,5 +1,5 @@
 /** Runs against kine releases that each lack different etcd reads. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { kineMissing, startKine } from '#test/etcd/kineServer';
 import { startOldKine } from '#test/etcd/oldKine';
@@ -148,9 +148,18 @@ describe.each([
 
   if (isCurrent) {
     it('reads each value once for usage', async () => {
-      const { stdout } = await run('usage', '-o', 'json');
+      // usage reads ten typical objects of a resource again, so it needs far more than those.
+      const own = await startKine();
+      onTestFinished(() => own.stop());
+      const data = { text: 'x'.repeat(2000) };
+      for (let i = 0; i < 100; i++) {
+        const value = object('v1', 'ConfigMap', `m${i}`, { data });
+        await own.writer.put(`/registry/configmaps/web/m${i}`, value);
+      }
+
+      const { stdout } = await runCommand(['usage', '-o', 'json', '--endpoints', own.url]);
       const { read, total } = JSON.parse(stdout) as Record<'read' | 'total', { bytes: number }>;
-      expect(read.bytes).toBeLessThan(2 * total.bytes);
+      expect(read.bytes).toBeLessThan(1.5 * total.bytes);
     });
   }
 
