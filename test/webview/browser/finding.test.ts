@@ -123,6 +123,8 @@ describe.skipIf(noBrowser)('finding a row', () => {
     await expect.poll(count).toBe('1 of 2 rows');
     await panel.textbox('resource').fill('/other/');
     await panel.page.keyboard.press('Enter');
+    await expect.poll(() => panel.textbox('Filter').inputValue()).toBe('');
+    await panel.textbox('Filter').fill('!hunter');
     await expect.poll(count).toBe('2 of 2 rows');
   });
 
