@@ -400,7 +400,10 @@ function wordInValue(
     const isReference = field.name === 'continue' && typed.startsWith('{');
 
     // A completion would become a part of a tag or an alias, as in `!app`.
-    if (!isReference && !/^\w*$/.test(typed)) continue;
+    if (!isReference && !/^\w*$/.test(typed)) {
+      const text = verbatimText(typed, offset - typed.length);
+      return { kind: 'choice', text, encodingOf: () => 'plain' };
+    }
 
     const rest = isReference ? splitLineAt(source, offset).behind.trimEnd() : '';
     return valueWord(field, verbatimText(typed + rest, offset - typed.length, 'yaml'));

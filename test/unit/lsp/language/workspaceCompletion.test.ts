@@ -158,6 +158,30 @@ describe('in a query', () => {
     expect((await completeAt(text, { ...shopBeside, uri: uriOf(name) })).results).toEqual([wanted]);
   });
 
+  it.each([
+    ['!te|', []],
+    ['!|', []],
+    ['!team,app=s|', []],
+    ["'!te|'", ["'!team'"]],
+    ['app=shop,!te|', ['app=shop,!team']],
+    ['app!=s|', ['app!=shop']],
+  ])('completes no selector that YAML reads as a tag: %s', async (selector, wanted) => {
+    const files = {
+      'app/shop.yaml': SHOP.replace('name: shop', '$&, labels: {app: shop, team: red}'),
+    };
+    const starts = {
+      'a.etcdlist.yaml': 'resource: pods\nlabelSelector: ',
+      'app/kustomization.yaml':
+        'resources: [shop.yaml]\npatches:\n- target:\n    kind: Deployment\n    labelSelector: ',
+    };
+    for (const [name, start] of Object.entries(starts)) {
+      const { results, first } = await completeAt(start + selector, { files, uri: uriOf(name) });
+      expect(results).toEqual(wanted.map((it) => start + it));
+      // Without a row of ours, the editor would offer the file's words.
+      expect(first).toBeDefined();
+    }
+  });
+
   it('offers the cluster, then the workspace, and each label once', async () => {
     const stored = storedIn(indexOf([{ labels: { app: 'live' } }, { labels: { app: 'shop' } }]));
     const files = { 'app/shop.yaml': SHOP, 'app/db.yaml': DB };
@@ -498,6 +522,12 @@ describe('the first item', () => {
     ]);
     const { results } = await completeAt(budget('\n    ma|'), { files });
     expect(results[0]).toBe(budget('\n    matchLabels:\n      '));
+  });
+
+  it.each(['\n    |', ' {|}'])('names no workload beside an empty matchLabels: %j', async (gap) => {
+    const { shown } = await completeAt(budget(gap), { files: TWO });
+    expect(shown[0]).toBe('matchLabels: (without labels yet)');
+    expect(shown[1]).toMatch(/^matchLabels: \{.+\} \(Deployment /);
   });
 
   it("is never a workload in a peer, where the policy's own Pods come last", async () => {

@@ -228,10 +228,10 @@ export class CompletionFinder {
         this.inKeys(value, target);
         break;
       case 'labelText':
-        this.inText('label', this.tree.mappedText(value.node), target);
+        this.inTextField('label', value, target);
         break;
       case 'fieldText':
-        this.inText('field', this.tree.mappedText(value.node), target);
+        this.inTextField('field', value, target);
         break;
       default:
         break;
@@ -332,6 +332,12 @@ export class CompletionFinder {
     const items = this.tree.items(list);
     const alreadyUsed = usedIn(items);
     for (const { node } of items) this.complete(node, { kind: 'labelKey', target, alreadyUsed });
+  }
+
+  private inTextField(kind: 'label' | 'field', { node }: YamlValue, target: SelectorTarget): void {
+    // Without quotes, YAML reads a negation as a tag, so no completion would be valid.
+    if (isScalar(node) && node.tag !== undefined) this.offerNothing();
+    else this.inText(kind, this.tree.mappedText(node), target);
   }
 
   private inText(
