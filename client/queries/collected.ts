@@ -73,8 +73,12 @@ export class Collected implements Result {
       case 'columns':
         this.columns = body.columns;
         return;
+      case 'notice':
+        // A list that cannot begin gets no record, and a notice may say why.
+        if (!body.isProgress) this.notices = [...this.notices, body.text].slice(0, MAX_NOTICES);
+        return;
       default:
-      // The record brings the totals and the notes.
+      // The record brings the totals.
     }
   }
 
