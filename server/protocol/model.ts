@@ -337,8 +337,6 @@ export interface Measure {
   readonly streams: boolean;
   /** The source applies the selectors, so the reply may be smaller than `bytes`. */
   readonly isFiltered?: boolean;
-  /** The source is an API server. */
-  readonly isServed?: boolean;
   /** No sample was read, so `bytes` is the most that the objects can have. */
   readonly isSizeUnknown?: boolean;
   /** For all of the storage root, whose kinds no sample covers: etcd's size in use. */
