@@ -20,7 +20,13 @@ import { linkTitles, type LinkName } from '#protocol/messages/links';
 import type { ListQuery, OpenedObject, OpenObjectParams } from '#protocol/model';
 import { commands } from '#protocol/names';
 import { fits } from '#protocol/messages/schema';
-import { addressIn, ObjectAddress, objectScheme, objectUri } from '#protocol/messages/storedObject';
+import {
+  addressIn,
+  isStoredIn,
+  ObjectAddress,
+  objectScheme,
+  objectUri,
+} from '#protocol/messages/storedObject';
 import { isMaskedContext } from '../commands/contextKeys';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
@@ -124,10 +130,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   /** Reads again the documents that were opened by name on the connected cluster. */
   rereadNamed(): void {
-    const { name } = takeHandle(this.store.status);
+    const { name, source } = takeHandle(this.store.status);
     for (const { uri } of workspace.textDocuments) {
       const address = uri.scheme === objectScheme ? addressIn(uri.query) : undefined;
-      if (address?.cluster === name) this.changed.fire(uri);
+      if (address && source && isStoredIn(address, name, source)) this.changed.fire(uri);
     }
   }
 

@@ -46,6 +46,7 @@ interface Setup {
 
 const yaml = (value: object) => stringify(value, { aliasDuplicateObjects: false });
 
+const SOURCE = { kind: 'context', id: 'prod' };
 const addressOf = (uri = '') => addressIn(decodeURIComponent(new URL(uri).search.slice(1)));
 
 async function editor(
@@ -135,6 +136,7 @@ describe('marks', () => {
     expect(found?.message).toMatch(/Cluster: prod\.$/);
     expect(addressOf(found?.relatedInformation?.[0]?.location.uri)).toEqual({
       cluster: 'prod',
+      source: SOURCE,
       resource: 'deployments.apps',
       namespace: 'shop',
       name: 'orders',
@@ -312,7 +314,13 @@ describe('hovers and counts', () => {
     const [, link = ''] =
       /openStoredObject\?([^)]*)/.exec(await hover('service.yaml', 'app:')) ?? [];
     expect(JSON.parse(decodeURIComponent(link))).toMatchObject([
-      { cluster: 'prod', resource: 'deployments.apps', namespace: 'shop', name: 'orders' },
+      {
+        cluster: 'prod',
+        source: SOURCE,
+        resource: 'deployments.apps',
+        namespace: 'shop',
+        name: 'orders',
+      },
     ]);
   });
 
@@ -567,8 +575,15 @@ describe('"Check selectors in cluster"', () => {
       ],
     });
     const [problem] = result.problems;
-    expect(addressOf(problem?.uri)).toMatchObject({ resource: 'services', name: 'orders' });
-    expect(addressOf(problem?.related[0]?.uri)).toMatchObject({ resource: 'deployments.apps' });
+    expect(addressOf(problem?.uri)).toMatchObject({
+      source: SOURCE,
+      resource: 'services',
+      name: 'orders',
+    });
+    expect(addressOf(problem?.related[0]?.uri)).toMatchObject({
+      source: SOURCE,
+      resource: 'deployments.apps',
+    });
   });
 
   it('names each selector that matches nothing', async () => {

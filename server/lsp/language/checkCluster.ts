@@ -13,7 +13,7 @@ import { storedName, titleOf } from '#selectors/language/across/places';
 import { chosenLevel, type Diagnostic, type Severities } from '#selectors/language/diagnostics';
 import { shownMessage } from '#selectors/language/firstSentence';
 import type { CheckedCluster, StoredGap, StoredProblem } from '#protocol/queries/check';
-import { objectUri } from '#protocol/messages/storedObject';
+import { objectUri, type StoredIn } from '#protocol/messages/storedObject';
 import { badRequest } from '../failures';
 import { openReader } from '../labelIndexes/openReader';
 import type { StartProgress } from '../progress';
@@ -45,7 +45,8 @@ export function registerCheckCluster(
 
       const { view, entries } = check;
       const severities = settings.current['diagnostics.severity'];
-      const found = await reportOn(view, entries, severities, signal);
+      const storedIn = { cluster: view.stored.cluster, source: connection.id };
+      const found = await reportOn(view, entries, storedIn, severities, signal);
       const notes = [
         ...found.notes,
         ...unreadLines(view.stored.unread),
@@ -62,6 +63,7 @@ export function registerCheckCluster(
 async function reportOn(
   view: ClusterView,
   entries: readonly IndexedObject[],
+  storedIn: StoredIn,
   severities: Severities,
   signal: AbortSignal,
 ): Promise<CheckedCluster> {
@@ -78,9 +80,8 @@ async function reportOn(
     const name = storedName(entry.object);
     if (name === undefined) continue;
 
-    const { cluster } = view.stored;
-    const uri = objectUri({ cluster, ...name });
-    problems.push(...problemsOf(findings, cluster, uri, severities));
+    const uri = objectUri({ ...storedIn, ...name });
+    problems.push(...problemsOf(findings, storedIn, uri, severities));
     for (const gap of covered.filter(({ state }) => state !== 'matched')) {
       gaps.push({ uri, title: titleOf(entry.object), state: gap.state, text: gapText(gap) });
     }
@@ -93,7 +94,7 @@ async function reportOn(
 
 function problemsOf(
   findings: readonly Diagnostic[],
-  cluster: string,
+  storedIn: StoredIn,
   uri: string,
   severities: Severities,
 ): StoredProblem[] {
@@ -104,7 +105,7 @@ function problemsOf(
     if (level === 'off' || level === 'hint') return [];
 
     const related = (found.related ?? []).flatMap(({ object, message }) =>
-      object ? { uri: objectUri({ cluster, ...object }), message } : [],
+      object ? { uri: objectUri({ ...storedIn, ...object }), message } : [],
     );
     return { uri, level, code: found.code, message: shownMessage(found, ''), related };
   });

@@ -13,6 +13,8 @@ import { foldOwned } from '#selectors/language/manifest/summaries/foldOwned';
 import { isTarget, type ObjectSummary } from '#selectors/language/manifest/summaries/summary';
 import type { SelectorInfo } from '#selectors/language/model';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
+import type { SourceId } from '#protocol/connections/sources';
+import type { StoredIn } from '#protocol/messages/storedObject';
 import { commands } from '#protocol/names';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { countMatches } from '#selectors/language/stored/selectorHover';
@@ -26,13 +28,17 @@ const MAX_OWNERS = 5;
  * Says in Markdown what a selector matches in the cluster, such as
  * `3 of Deployment orders, 2 of Job orders-migrate`. Undefined if nothing that was read matches.
  */
-export function ownersText(selector: SelectorInfo, stored: StoredObjects): string | undefined {
+export function ownersText(
+  selector: SelectorInfo,
+  stored: StoredObjects,
+  source: SourceId | undefined,
+): string | undefined {
   const owners = findOwners(selector, stored);
   const texts = owners
     .sort((a, b) => b.count - a.count)
     .slice(0, MAX_OWNERS)
     .map(({ object, count }) => {
-      const link = linkTo(object, stored.cluster);
+      const link = linkTo(object, { cluster: stored.cluster, source });
       if (!isWorkload(object)) return link;
 
       const isCounted = stored.isComplete('pods', object.namespace ?? ALL);
@@ -104,9 +110,9 @@ const namespacesIn = ({ target }: SelectorInfo): readonly string[] =>
 
 const isWorkload = ({ role, kind }: ObjectSummary): boolean => role === 'pods' && kind !== 'Pod';
 
-function linkTo(object: ObjectSummary, cluster: string): string {
+function linkTo(object: ObjectSummary, storedIn: StoredIn): string {
   const title = escapeMarkdown(`${object.kind} ${object.name ?? ''}`);
-  const argument = encodeURIComponent(JSON.stringify([{ cluster, ...storedName(object) }]));
+  const argument = encodeURIComponent(JSON.stringify([{ ...storedIn, ...storedName(object) }]));
 
   // A parenthesis would end the link.
   const query = argument.replaceAll('(', '%28').replaceAll(')', '%29');

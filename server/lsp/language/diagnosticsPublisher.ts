@@ -25,6 +25,7 @@ import {
 import { ruleOf } from '#selectors/language/rules';
 import { shownMessage } from '#selectors/language/firstSentence';
 import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import type { SourceId } from '#protocol/connections/sources';
 import { ASK_AGAIN } from '../failures';
 import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
@@ -135,6 +136,7 @@ export class DiagnosticsPublisher {
     const isCurrent = (): boolean =>
       this.open.get(uri) === open && document.version === version && open.update === update;
     const startedAt = this.parts.now();
+    const source = this.parts.analyses.cluster?.store.connection?.id;
     const result = await this.parts.analyses.get(document);
     const severities = await this.parts.severities(uri);
     if (!isCurrent()) return;
@@ -146,7 +148,12 @@ export class DiagnosticsPublisher {
     open.tookMs = this.parts.now() - startedAt;
     const [path, text] = [localPath(uri) ?? '', document.getText()];
     const kept = projectProblems(path, text) ?? withComments(text, path, found);
-    const diagnostics = lspDiagnostics(document, { ...found, diagnostics: kept }, severities);
+    const diagnostics = lspDiagnostics(
+      document,
+      { ...found, diagnostics: kept },
+      severities,
+      source,
+    );
     open.shown = diagnostics;
     this.parts.publish({ uri, version, diagnostics });
   }
@@ -157,6 +164,7 @@ export function lspDiagnostics(
   document: TextDocument,
   found: LimitedDiagnostics,
   severities: Severities,
+  source?: SourceId,
 ): LspDiagnostic[] {
   const isShown = (each: Classified): boolean => chosenLevel(each, severities) !== 'off';
   const shown = found.diagnostics.filter(isShown);
@@ -175,7 +183,7 @@ export function lspDiagnostics(
       ? [diagnostic('more-findings', text, FIRST_CHARACTER)]
       : [];
   return [...more, ...limited.diagnostics].map((each) =>
-    diagnosticOf(document, each, shownAs(each)),
+    diagnosticOf(document, each, shownAs(each), source),
   );
 }
 
@@ -198,6 +206,7 @@ function diagnosticOf(
   document: TextDocument,
   found: Diagnostic,
   severity: DiagnosticLevel,
+  source: SourceId | undefined,
 ): LspDiagnostic {
   const { tag } = ruleOf(found.code);
   return {
@@ -208,7 +217,7 @@ function diagnosticOf(
     message: editorMessage(found, document),
     ...(found.related && {
       relatedInformation: found.related.map((place) => ({
-        location: locationOf(place, document.uri, found.cluster),
+        location: locationOf(place, document.uri, { cluster: found.cluster ?? '', source }),
         message: place.message,
       })),
     }),

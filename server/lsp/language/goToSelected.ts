@@ -9,7 +9,7 @@ import { findSelectedFrom } from '#selectors/language/across/checkAcross';
 import { isKustomization } from '#selectors/language/manifest/fields/kubeObject';
 import { isTarget } from '#selectors/language/manifest/summaries/summary';
 import type { RelatedPlace } from '#selectors/language/diagnostics';
-import { objectUri } from '#protocol/messages/storedObject';
+import { objectUri, type StoredIn } from '#protocol/messages/storedObject';
 import { renderedAt } from './chartFeatures';
 import { rangeOf } from './queryFeatures';
 import { NO_PATH } from './workspaceObjects';
@@ -59,14 +59,16 @@ function linksTo(
 
 /**
  * Converts a place in a file, or a stored object, into an editor location. `ownUri` is that of the
- * document that points there. A stored object needs its `cluster`.
+ * document that points there. A stored object needs `storedIn`.
  */
 export function locationOf(
   { path, start, end, object }: RelatedPlace,
   ownUri: string,
-  cluster = '',
+  storedIn: StoredIn = { cluster: '' },
 ): Location {
-  if (object) return { uri: objectUri({ cluster, ...object }), range: Range.create(0, 0, 0, 0) };
+  if (object) {
+    return { uri: objectUri({ ...storedIn, ...object }), range: Range.create(0, 0, 0, 0) };
+  }
 
   const isOwn = path === (localPath(ownUri) ?? NO_PATH);
   return {

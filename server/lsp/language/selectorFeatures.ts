@@ -79,7 +79,7 @@ export async function hoverSelector(
   const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap;
   const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
   const words = isEnough ? undefined : selectorHover(selector, index);
-  const owners = objects && ownersText(selector, objects.stored);
+  const owners = objects && ownersText(selector, objects.stored, connection?.id);
   if (connection === undefined || (index ?? owners) === undefined) {
     const paragraphs = [rendered?.value, words, counted, named?.text, failure];
     return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));

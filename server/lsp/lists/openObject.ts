@@ -17,6 +17,7 @@ import { keyPrefixOf } from '#engine/lists/prepare';
 import { wantedForm } from '#engine/lists/targets/target';
 import type { Remedies } from '#engine/notices/remedies';
 import { unreadableReason } from '#engine/notices/storeFailures';
+import { isStoredIn } from '#protocol/messages/storedObject';
 import type { OpenedObject, OpenObjectParams } from '#protocol/model';
 import type { Source, StoredEntry } from '#engine/sources/source';
 import { InvalidParamsError, badRequest } from '../failures';
@@ -82,6 +83,12 @@ export function registerOpenObject(router: Router, startProgress: StartProgress)
     const { source } = connection;
     if (connection.name !== cluster) {
       throw badRequest(`This object is stored in ${cellText(cluster)}: connect to it first.`);
+    }
+
+    if (!isStoredIn(address, connection.name, connection.id)) {
+      throw badRequest(
+        `This object is stored in another connection named ${cellText(cluster)}: connect to that one first.`,
+      );
     }
 
     // Both become part of a key or a URL path, and must not lead to another object.

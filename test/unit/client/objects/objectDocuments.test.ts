@@ -50,16 +50,18 @@ describe('ObjectDocuments', () => {
 
   it('reads again only the objects that were opened by name on the connected cluster', () => {
     const { documents } = setup();
-    const named = (cluster: string) => ({
+    const named = (cluster: string, source?: object | null) => ({
       scheme: 'etcd-list',
-      query: JSON.stringify({ cluster, resource: 'pods', namespace: 'web', name: 'a' }),
+      query: JSON.stringify({ cluster, source, resource: 'pods', namespace: 'web', name: 'a' }),
     });
     const listed = { scheme: 'etcd-list', query: 'an id' };
-    workspace.textDocuments = [named('prod'), named('old'), listed].map((uri) => ({ uri }));
+    const own = [named('prod'), named('prod', handle.source)];
+    const others = [named('old'), named('prod', { kind: 'snapshot', id: '/old/prod' }), listed];
+    workspace.textDocuments = [...own, ...others].map((uri) => ({ uri }));
     const reread: Uri[] = [];
     documents.onDidChange((uri) => reread.push(uri));
     documents.rereadNamed();
-    expect(reread).toEqual([named('prod')]);
+    expect(reread).toEqual(own);
   });
 
   it('opens at the field that a search found, below the comments', async () => {

@@ -169,6 +169,10 @@ it('opens an object by name, only in its own cluster and resource', async () => 
   expect(await sentenceOf(open({ cluster: 'prod' }))).toBe(
     'This object is stored in prod: connect to it first.',
   );
+  expect((await open({ source: { kind: 'etcd', id: 'test' } })).text).toContain('color: red');
+  expect(await sentenceOf(open({ source: { kind: 'snapshot', id: '/old/test' } }))).toBe(
+    'This object is stored in another connection named test: connect to that one first.',
+  );
   for (const more of [{ namespace: '..' }, { name: 'a/x' }]) {
     expect(await sentenceOf(open(more))).toContain('must be those of an object');
   }
