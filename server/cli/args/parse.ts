@@ -35,7 +35,7 @@ import { recoverCommand } from './recover';
 import { resourcesCommand } from './resources';
 import { runCommand } from './run';
 import { serveCommand } from './serve';
-import { withoutStrayPassword } from './strayPassword';
+import { refuseStrayPassword, withoutStrayPassword } from './strayPassword';
 import { checkCommand, decodeCommand, encodeCommand } from './token';
 import { usageCommand } from './usage';
 import type { Plan } from './commandPlan';
@@ -83,7 +83,10 @@ function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
 
   const words = normalizeArgv(argv, program);
   let given: SourceFlags = {};
-  program.hook('preAction', (_program, command) => void (given = command.opts()));
+  program.hook('preAction', (_program, command) => {
+    given = command.opts();
+    refuseStrayPassword(words, command.args, given, options.env);
+  });
   try {
     program.parse(words, { from: 'user' });
   } catch (error) {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { parseArgs } from '#cli/args/parse';
 
-const parse = (line: string) => parseArgs(line.split(' '), { env: {}, version: '1', width: 100 });
+const parse = (line: string, env = {}) =>
+  parseArgs(line.split(' '), { env, version: '1', width: 100 });
 
 it.each([
   'get pods web --user root Tulip7',
@@ -12,6 +13,11 @@ it.each([
   'compare pods --user root Tulip7',
   'explain pods web --user root Tulip7',
   '--user root Tulip7 get pods',
+  'get pods --user root Tulip7',
+  'get pods --user=root tulip7 -n shop',
+  'history pods --user root tulip7',
+  'recover pod --user root tulip7',
+  'lint manifests --user root Tulip7',
 ])('does not repeat the word after the user in %s', (line) => {
   expect(() => parse(line)).toThrow(/^unexpected word after --user NAME: .*ETCDCTL_PASSWORD/);
   expect(() => parse(line)).not.toThrow(/tulip/i);
@@ -31,11 +37,26 @@ it.each([
   ['--user root get pods --limt 5', 'unknown flag --limt'],
   ['get --user root /registry/pods/ web', '"/registry/pods/" is a prefix'],
   ['get pods --user root --limit x', '--limit: "x"'],
-  ['get pods --user root web extra', '"extra" is a second name'],
+  ['get pods --password-file=f --user root web extra', '"extra" is a second name'],
 ])('keeps the error of %s', (line, message) => {
   expect(() => parse(line)).toThrow(message);
 });
 
-it("takes an object's name after the user", () => {
-  expect(parse('get pods --user root web')).toMatchObject({ plan: { request: { name: 'web' } } });
+it.each([
+  ['get pods web --user root', {}],
+  ['get --user root widgets web', {}],
+  ['get pods --user root -n shop web', {}],
+  ['get pods --user root web --password-file=f', {}],
+  ['get pods --user root web', { ETCDCTL_PASSWORD: 'Tulip7' }],
+])("takes the object's name of %s", (line, env) => {
+  expect(parse(line, env)).toMatchObject({ plan: { request: { name: 'web' } } });
+});
+
+it.each([
+  'explain --user root kubectl get pods',
+  'serve --user root -- kubectl --user ada get pods',
+  'serve -- kubectl logs --user ada web',
+  'explain kubectl get pods --user ada web',
+])('leaves the words of kubectl alone in %s', (line) => {
+  expect(parse(line)).toMatchObject({ kind: 'plan' });
 });
