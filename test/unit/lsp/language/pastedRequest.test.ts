@@ -63,6 +63,10 @@ describe('a pasted request', () => {
     ['kubectl get pods -A -o wide --show-labels', undefined],
     ['k get pods -A -l k=v', undefined],
     ['k get pods -A | grep web', ['Only the command before | is run: the rest has no effect.']],
+    [
+      'kubectl get pods --token=s3cret',
+      [expect.stringMatching(/^--token has no effect/) as string],
+    ],
     ['kubectl get pods -n a -n b', [expect.stringMatching(/^Duplicate flag/) as string]],
     ['list pods --follow', [expect.stringMatching(/^Following pages has no effect/) as string]],
     ['GET /api/v1/pods?limit=1&limit=2', ['Duplicate limit: the API server uses the first one.']],
@@ -104,6 +108,10 @@ describe('a pasted request', () => {
     'shop main ❯ watch kubectl get pods -n web',
     '# an old one: $ kubectl get nodes\nkubectl get pods -n web',
     '# first $ kubectx prod\nkubectl get pods -n web',
+    'kubectl get pods -n web # or: $ kubectl get nodes',
+    'root@box:~# kubectl get pods -n web # not $ kubectl get nodes',
+    '~/shop on main ❯ k -n web get pods',
+    '~/shop (main $ u=) $ kubectl get pods -n web',
   ])('is found in %j', async (text) => {
     const pasted = await paste(text);
     expect(pasted).toMatchObject({ query: { resource: 'pods', namespace: 'web' } });
@@ -113,6 +121,8 @@ describe('a pasted request', () => {
   it.each([
     'kubectx prod && kubectl get pods',
     'kubectx prod\nkubectl get pods',
+    'kubectx prod # then $ kubectl get pods',
+    '~/shop (main $ u=) ❯ kubectx prod\nkubectl get pods',
     '~/shop on main ❯ kubectx prod\n~/shop on main ❯ kubectl get pods',
     '12:04 ~ $ export KUBECONFIG=prod\n12:05 ~ $ kubectl get pods',
   ])('is refused after a switch, in words for the panel: %j', async (text) => {
