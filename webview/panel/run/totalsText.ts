@@ -7,6 +7,7 @@ import { countingReadsText } from '#protocol/costs/etcdCost';
 import { notCountedText } from '#protocol/costs/listCost';
 import { hasSkipped } from '#protocol/costs/served';
 import { amountOf } from '#protocol/wording/planFigures';
+import { exactRevision } from '#protocol/wording/queryText';
 import { arrivingIn, isRunning, ownReadsOf, progressOf, type Run } from './run';
 import { kindOf } from './runPlan';
 
@@ -75,6 +76,8 @@ export function nothingText(run: Run, isLink: boolean): string {
   const nothing = query.continueToken === '' ? 'No resources found' : 'No further matches';
   if (damage !== undefined) return `${nothing} in what is left of the damaged snapshot`;
 
-  const isGone = isLink && query.fieldSelector.startsWith('metadata.name=');
+  // At an earlier revision, the object may not exist yet.
+  const isLatest = exactRevision({ query }) === '';
+  const isGone = isLink && isLatest && query.fieldSelector.startsWith('metadata.name=');
   return isGone ? `This ${kindOf(run).one} no longer exists` : nothing;
 }

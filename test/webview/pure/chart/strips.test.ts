@@ -240,4 +240,10 @@ describe('a list without rows', () => {
     const run = empty({ query: { ...defaultQuery, fieldSelector }, damage });
     expect(nothingText(run, isLink)).toBe(text);
   });
+
+  it('does not call an object gone at a revision that may be before its creation', () => {
+    const earlier = { resourceVersion: '5', resourceVersionMatch: 'Exact' } as const;
+    const run = empty({ query: { ...defaultQuery, fieldSelector: 'metadata.name=a', ...earlier } });
+    expect(nothingText(run, true)).toBe('No resources found');
+  });
 });
