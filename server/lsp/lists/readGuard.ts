@@ -18,6 +18,8 @@ interface GuardedRead {
   readonly id: string;
   /** Whether its client answers questions. */
   readonly asks: boolean | undefined;
+  /** Whether it adds to the rows of an earlier action, which are not counted. */
+  readonly goesOn?: boolean;
   readonly connection: Pick<OpenConnection, 'id'>;
   readonly signal: AbortSignal;
   readonly sendQuestion: (text: string) => void;
@@ -34,7 +36,7 @@ export class Questions {
     });
   }
 
-  guard({ id, asks, connection, signal, sendQuestion }: GuardedRead): ReadGuard {
+  guard({ id, asks, goesOn, connection, signal, sendQuestion }: GuardedRead): ReadGuard {
     const ask = async (text: string): Promise<void> => {
       const answered = new Promise<void>((resolve) => this.open.set(id, resolve));
       sendQuestion(text);
@@ -49,7 +51,7 @@ export class Questions {
     };
 
     const loadsServer = connection.id.kind !== 'demo' && connection.id.kind !== 'snapshot';
-    return new ReadGuard(asks && loadsServer ? ask : undefined);
+    return new ReadGuard(asks && loadsServer ? ask : undefined, goesOn);
   }
 }
 
@@ -63,7 +65,10 @@ export class ReadGuard {
   private answer: Promise<void> | undefined;
 
   /** `ask` resolves if the user agrees. */
-  constructor(private readonly ask: ((text: string) => Promise<void>) | undefined) {}
+  constructor(
+    private readonly ask: ((text: string) => Promise<void>) | undefined,
+    private readonly goesOn?: boolean,
+  ) {}
 
   setTarget(target: ListTarget): void {
     this.noun = kindNames(target) ?? this.noun;
@@ -101,6 +106,8 @@ export class ReadGuard {
   private get question(): string {
     const { bytes, rows, noun, remaining } = this;
     const rest = remaining === null ? '' : `, with ${thousands(remaining)} more to come`;
-    return `Read ${roughBytes(bytes)} for ${cellText(amountOf(rows, noun))} so far${rest}. Read the rest?`;
+    const amount = `${roughBytes(bytes)} for ${cellText(amountOf(rows, noun))}`;
+    const read = this.goesOn ? `another ${amount}` : `${amount} so far`;
+    return `Read ${read}${rest}. Read the rest?`;
   }
 }

@@ -54,6 +54,7 @@ export function registerRuns(router: Router, deps: RunDeps): void {
     warningsOf.set(connection, shownWarnings);
     const sendQuestion = (text: string): void => events.question(text);
     const { listId: id, asks } = params;
+    const goesOn = params.more !== undefined;
     const run: OpenRun = {
       params,
       connection,
@@ -62,7 +63,7 @@ export function registerRuns(router: Router, deps: RunDeps): void {
       costs,
       shownWarnings,
       signal: stop,
-      guard: deps.questions.guard({ id, asks, connection, signal: stop, sendQuestion }),
+      guard: deps.questions.guard({ id, asks, goesOn, connection, signal: stop, sendQuestion }),
       basis: costs.basisFor(params),
       listed: keepForWatch(params, connection),
       reportRows: rowReporter(progress, deps.clock),

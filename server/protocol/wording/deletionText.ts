@@ -24,11 +24,11 @@ export const heldByText = (finalizers: readonly string[]): string =>
 
 export function deletionsText({ count, first, finalizers }: Deletions): string {
   const name = plainText(first.name);
-  const subject =
-    count === 1
-      ? `1 object (${name}) is being deleted,`
-      : `${thousands(count)} objects are being deleted, the first (${name})`;
-  return `${subject} since ${timeText(first.since)}${heldByText(finalizers)}`;
+  const [since, held] = [timeText(first.since), heldByText(finalizers)];
+  if (count === 1) return `1 object (${name}) is being deleted, since ${since}${held}`;
+
+  // The finalizers are those of all objects, so they must not follow the name of one.
+  return `${thousands(count)} objects are being deleted${held}; the first (${name}) since ${since}`;
 }
 
 /** `conditions` are the true ones, which say what the namespace waits for. */

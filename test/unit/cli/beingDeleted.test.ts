@@ -57,7 +57,7 @@ describe.each([
     const { code, stderr } = await run(`get ${words}`);
     expect([code, ...(stderr.match(/.*(being deleted|Terminating|no longer).*/g) ?? [])]).toEqual([
       0,
-      `note: 3 objects are being deleted, the first (${first}) since 2020-01-02 03:04:05 UTC, held by the finalizers a.example/guard, a.example/unwire`,
+      `note: 3 objects are being deleted, held by the finalizers a.example/guard, a.example/unwire; the first (${first}) since 2020-01-02 03:04:05 UTC`,
     ]);
   });
 

@@ -203,6 +203,10 @@ export function largestReplyText(pinned: PinnedFigures, now: PinnedFigures): str
   return `etcd's largest reply now has ${counted(after, 'key')} instead of ${thousands(before)}.`;
 }
 
+const hasReadTwice = ({ phase, interrupted }: Run): boolean =>
+  phase === 'done' && interrupted.length > 0;
+const READ_TWICE = 'read an interrupted page again, and its figures count both reads.';
+
 /** Sentences about why the two runs are not alike. */
 export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   const sentences = [];
@@ -222,6 +226,9 @@ export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   if (before.served && !after.served && pinned.pages.length > 0) {
     sentences.push("The pinned run's bars are worked out, not measured.");
   }
+
+  if (hasReadTwice(before)) sentences.push(`The pinned run ${READ_TWICE}`);
+  if (hasReadTwice(after)) sentences.push(`This run ${READ_TWICE}`);
 
   const keepsRows =
     before.query.resource === after.query.resource && pinned.returned === now.returned;

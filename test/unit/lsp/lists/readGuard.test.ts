@@ -103,6 +103,20 @@ describe.each([
     expect(agreed.run).toMatchObject({ extent: 5, total: { requests: 5, returned: 35 } });
   });
 
+  it('does not call the pages that it adds to a run all that was read so far', async () => {
+    const client = await connect();
+    const run = await listOnAnySource(client, { ...MAPS, limit: '7' });
+    const { questions } = await answer(
+      client,
+      false,
+      { limit: '7' },
+      { follow: true, more: { run } },
+    );
+    expect(questions).toEqual([
+      'Read another 21 MB for 21 ConfigMaps, with 8 more to come. Read the rest?',
+    ]);
+  });
+
   it('asks within one page of a search, which then has no token', async () => {
     const { run, questions } = await answer(
       await connect(),

@@ -60,6 +60,16 @@ describe('a pinned run', () => {
     expect(figureTexts(figuresOf(onEtcd()))[0]).toBe('7 requests');
   });
 
+  it('says which run has paid twice for a page, since the difference includes that', () => {
+    const whole = figuresOf(onEtcd());
+    const resumed = figuresOf({ ...onEtcd(), interrupted: [2] });
+    const stopped = figuresOf({ ...resumed.run, phase: 'stopped' });
+    const text = 'read an interrupted page again, and its figures count both reads.';
+    expect(cautions(resumed, whole)).toEqual([`The pinned run ${text}`]);
+    expect(cautions(whole, resumed)).toEqual([`This run ${text}`]);
+    expect(cautions(whole, stopped)).toEqual([]);
+  });
+
   it("says that an API server's requests and bytes are not etcd's", () => {
     const [etcd, context] = [figuresOf(onEtcd()), figuresOf(doubled(7))];
     expect(cautions(etcd, context)).toEqual([
