@@ -87,6 +87,7 @@ function outOfDate(
   if (validToDate.getTime() > now) {
     return {
       text: `its CA has expired: ${about}`,
+      field: 'ca',
       fix: "Check the dates of the CA's certificate, and of any intermediate that the server sends.",
     };
   }

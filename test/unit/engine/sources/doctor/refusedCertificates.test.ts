@@ -82,7 +82,6 @@ it.each<[string, Setup, RegExp]>([
     { ofServer: { isExpired: true } },
     /^expired.*Renew the certificate of the server/,
   ],
-  ['an expired CA', { ofCa: { isExpired: true } }, /^its CA has expired.*dates of the CA/],
   [
     'a certificate of tomorrow',
     { ofServer: { startsTomorrow: true } },
@@ -94,6 +93,12 @@ it.each<[string, Setup, RegExp]>([
   expect(found).toMatchObject({ outcome: 'failed', speaksTls: true, field: 'endpoints' });
   expect(found.said).toMatch(reason);
   expect(found.said).not.toContain('--cacert');
+});
+
+it('names an expired CA, and asks for its file', async () => {
+  const found = await diagnose({ ofCa: { isExpired: true } });
+  expect(found.field).toBe('ca');
+  expect(found.said).toMatch(/^its CA has expired.*dates of the CA/);
 });
 
 it.each<[string, Setup]>([
