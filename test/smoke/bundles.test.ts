@@ -74,7 +74,7 @@ it('the extension host loads neither gRPC nor the engine', () => {
     /^node_modules\/(?:@grpc|etcd3)\/|^server\/(?!protocol\/|common\/)/.test(path);
   const inputs = inputsOf('client/extension.ts');
   expect(inputs).toContain('client/lsp/languageServer.ts');
-  // The hover on an error line needs only tables and the parsers of lines, selectors and tokens,
+  // The hover on an error line needs only tables and the parsers of lines, commands, selectors and tokens,
   // so that it need not start the language server.
   // The table of resources brings `convert/`, which knows the old versions that a name may have.
   expect(inputs.filter(isEngine).sort()).toEqual([
@@ -158,6 +158,8 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/selectors/language/diagnostics.ts',
     'server/selectors/language/firstSentence.ts',
     'server/selectors/language/query/repairToken.ts',
+    'server/selectors/language/query/requestStart.ts',
+    'server/selectors/language/query/scriptLines.ts',
     'server/selectors/language/rules.ts',
     'server/selectors/language/selectors/checkSelector.ts',
     'server/selectors/language/selectors/contradictions.ts',
@@ -170,6 +172,8 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/selectors/language/selectors/selectableFields.ts',
     'server/selectors/language/selectors/selectorAdvice.ts',
     'server/selectors/language/selectors/valueLists.ts',
+    'server/selectors/language/shell/hereDocument.ts',
+    'server/selectors/language/shell/script.ts',
   ]);
   expect(inputsOf('server/lsp/main.ts').some(isEngine)).toBe(true);
 });

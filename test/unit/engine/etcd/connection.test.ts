@@ -452,7 +452,7 @@ describe('TLS', () => {
         clientKey: read(files.clientKey),
         clientCertificate: utf8('-----BEGIN CERTIFICATE-----\n'),
       }),
-      /cannot be used: [a-z ]+\. Check/,
+      /cannot be used: [a-z ]+\.$/,
     ],
     [
       'the key of another certificate',

@@ -204,7 +204,7 @@ it('still shows a root that is a key', async () => {
 
 it.each<[string, string[], string[], number?]>([
   ['an unknown prefix', ['novelties/a/x', 'novelties/z/x'], ['novelties/ novelties0']],
-  ['deeper keys', ['a.io/dials/root/shop/x'], ['a.io/dials/ a.io/dials0']],
+  ['deeper keys', ['a.io/dials/zone/shop/x'], ['a.io/dials/ a.io/dials0']],
   ['a namespace where none belongs', ['minions/shop/x'], ['minions/ minions0']],
   ['each folder between single keys', ['a', 'b/x', 'c/x', 'pods', 'q'], ['b/ b0', 'c/ c0']],
   ['what follows the limit', ['events/x/y', 'pods/x/y', 'roles/x/y'], ['events0 /registry0'], 1],
