@@ -33,6 +33,8 @@ export function expectOneRecord({ state: { run, history } }: Editor): void {
 
   if (run.failure) return;
 
-  const saved = JSON.parse(JSON.stringify(savedRun(run))) as NonNullable<ReturnType<typeof savedRun>>;
+  const saved = JSON.parse(JSON.stringify(savedRun(run))) as NonNullable<
+    ReturnType<typeof savedRun>
+  >;
   expect(shown(restoredRun(saved)), 'the run after a reload').toEqual(shown(run));
 }

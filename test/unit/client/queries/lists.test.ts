@@ -39,22 +39,30 @@ describe('a list of a query file', () => {
     expect(server.lists[1]?.listId).not.toBe(listId);
   });
 
-  it.each([true, false])('lets a paused list go on, or stops it, after the answer %s', async (yes) => {
-    const question = { kind: 'question', text: 'Read the rest?' } as const;
-    const answered = Promise.withResolvers<string>();
-    const server = new ListingServer(
-      async (_, token) => {
-        token.onCancellationRequested(() => answered.resolve('stopped'));
-        return done({ notes: [await answered.promise] });
-      },
-      [question],
-    );
-    server.answers['etcdList/readOn'] = () => answered.resolve('went on');
-    const { run, confirm } = setup(server, yes);
-    expect((await run(true)).notes).toEqual([yes ? 'went on' : 'stopped']);
-    expect(server.lists).toMatchObject([{ asks: true, measured: false }]);
-    expect(confirm).toHaveBeenCalledWith({ text: question.text, resource: 'pods', handle, isRest: true });
-  });
+  it.each([true, false])(
+    'lets a paused list go on, or stops it, after the answer %s',
+    async (yes) => {
+      const question = { kind: 'question', text: 'Read the rest?' } as const;
+      const answered = Promise.withResolvers<string>();
+      const server = new ListingServer(
+        async (_, token) => {
+          token.onCancellationRequested(() => answered.resolve('stopped'));
+          return done({ notes: [await answered.promise] });
+        },
+        [question],
+      );
+      server.answers['etcdList/readOn'] = () => answered.resolve('went on');
+      const { run, confirm } = setup(server, yes);
+      expect((await run(true)).notes).toEqual([yes ? 'went on' : 'stopped']);
+      expect(server.lists).toMatchObject([{ asks: true, measured: false }]);
+      expect(confirm).toHaveBeenCalledWith({
+        text: question.text,
+        resource: 'pods',
+        handle,
+        isRest: true,
+      });
+    },
+  );
 
   it('ignores the events of other lists', async () => {
     const server: ListingServer = new ListingServer(() => {
@@ -96,7 +104,13 @@ describe('a list of a query file', () => {
     expect(confirm.mock.calls).toEqual(
       asked
         ? [
-[{ text: 'This reads all 501 pods in one reply of about 52 MB, without a limit.', resource: 'pods', handle }],
+            [
+              {
+                text: 'This reads all 501 pods in one reply of about 52 MB, without a limit.',
+                resource: 'pods',
+                handle,
+              },
+            ],
           ]
         : [],
     );
@@ -109,7 +123,11 @@ describe('a list of a query file', () => {
     server.answers['etcdList/measure'] = () => measure;
     const { run, confirm } = setup(server);
     await run();
-    expect(confirm).toHaveBeenCalledWith({ text: 'This scans all 3,003 pods, without a limit. The matches come in one reply of up to about 70 MB.', resource: 'pods', handle });
+    expect(confirm).toHaveBeenCalledWith({
+      text: 'This scans all 3,003 pods, without a limit. The matches come in one reply of up to about 70 MB.',
+      resource: 'pods',
+      handle,
+    });
   });
 
   it('counts, asks and lists with one handle', async () => {

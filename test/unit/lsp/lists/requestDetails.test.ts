@@ -8,11 +8,7 @@ import type { RequestRecord } from '#engine/store/interfaces';
 import { type OpenRequest, ReceiptBuilder } from '#engine/store/receipt/receipt';
 import { requestToJson, totalToJson } from '#engine/store/receipt/receiptForm';
 import { trackRequestDetails } from '#lsp/lists/requestDetails';
-import {
-  defaultQuery,
-  type QueryCommands,
-  type RequestDetails,
-} from '#protocol/model';
+import { defaultQuery, type QueryCommands, type RequestDetails } from '#protocol/model';
 import { scriptedEtcd, scriptedValue } from '#test/etcd/scriptedEtcd';
 import { receiptTotal } from '#test/lists/receiptTotal';
 import { listOptions, testStore } from '#test/lists/testStore';
