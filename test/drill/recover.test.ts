@@ -551,7 +551,7 @@ describe.skipIf(isMissing)('the guide to backups', () => {
       const { text } = await summarize('-n depot --snapshot late.db');
       const time = await kubectl('get namespace depot -o jsonpath={.metadata.creationTimestamp}');
       expect(text.replaceAll(/\s+/g, ' ')).toContain(
-        `created at ${time.replace('T', ' ').replace('Z', ' UTC')}. An accident before that needs an older snapshot.`,
+        `may need an older backup. The newest objects were created at: ${time.replace('T', ' ').replace('Z', ' UTC')}: namespace/depot`,
       );
     });
 
