@@ -112,8 +112,9 @@ export async function checkScreen(visit: Visit): Promise<void> {
   }
 
   // A list that was stopped on its way has its cost like any other.
-  if (isComplete(editor) && !run.query.contains)
+  if (isComplete(editor) && !run.query.contains) {
     expect(run.etcdCost?.plan, 'the plan').toBeDefined();
+  }
 
   const entry = history.find(({ at }) => at === run.at);
   if (run.phase === 'done') expect(entry?.total.returned, 'rows in History').toBe(rows.length);
