@@ -74,7 +74,7 @@ const SEQUENCES = [
   ...['filter by a label', 'reload'].map((name) => `${GROWN}, ${name}?`),
   // One request is never interrupted.
   `${GROWN}, run in larger pages`,
-  // The count begins anew with each action, and only 8 MB are left.
+  // Each action counts from zero, and only 8 MB are left.
   'the jobs grow, run on jobs, fetch all?, fetch all, repeat the last run?, next page',
   'the jobs grow, run on jobs, next page, watch?, search in jobs?, run on jobs without a limit?',
   `${GROWN}, agree from now on, run again?, run again, decline from now on, run, reload, run on jobs, fetch all?`,

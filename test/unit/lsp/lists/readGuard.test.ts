@@ -80,7 +80,7 @@ describe.each([
   ['etcd', onEtcd],
   ['a context', onContext],
 ])('on %s', (_, connect) => {
-  it('stops after a no, counts anew when the run goes on, and reads all after a yes', async () => {
+  it('stops if the user declines, counts from zero again, and reads all if they agree', async () => {
     const client = await connect();
     const declined = await answer(client, false, { limit: '7' }, { follow: true });
     expect(declined.questions).toEqual([
