@@ -54,11 +54,8 @@ function askOracle(name: string, endpoint: string, bench: object): Side {
 const oracleRequests = (stderr: string): readonly unknown[] =>
   (lastLine(stderr) as { bench: { requests: unknown[] } }).bench.requests;
 
-const requestsInJson = (stderr: string): number =>
-  (lastLine(stderr) as { requests: number }).requests;
-
 const requestsInText = (stderr: string): number =>
-  Number(/· ([\d,]+) (?:request|stream)/.exec(stderr)?.[1]?.replaceAll(',', ''));
+  Number(/(?:^|· )([\d,]+) requests? ·/m.exec(stderr)?.[1]?.replaceAll(',', ''));
 
 interface List {
   readonly name: string;
@@ -95,10 +92,8 @@ async function listCase(
     async (file, stderr) =>
       `${await digests[output](file)}, in ${countRequests(stderr)} requests`;
   const args = ['get', 'pods', '-l', labelSelector, '-o', output, `--endpoints=${endpoint}`];
-  const flags = [`--chunk-size=${limit}`, `--stream=${stream ? 'force' : 'off'}`, '--receipt=json'];
-  const ours = isDefault
-    ? etcdList(args, answer(requestsInText))
-    : etcdList([...args, ...flags], answer(requestsInJson));
+  const flags = [`--chunk-size=${limit}`, `--stream=${stream ? 'force' : 'off'}`];
+  const ours = etcdList(isDefault ? args : [...args, ...flags], answer(requestsInText));
   const get = ['get', '--prefix', '/registry/pods/', '--stream', '--command-timeout=10m'];
   const peers: Side[] = [
     { ...store(output), answer: answer((stderr) => oracleRequests(stderr).length) },

@@ -46,6 +46,10 @@ export class Reporter {
     } else this.showProgress(record, state);
   }
 
+  omitChart(): void {
+    this.pages.length = 0;
+  }
+
   /** Writes the totals of all pages; none for a list that read nothing, whose error says it all. */
   finish({ total, pages }: Totals, plan?: PlanOutput): void {
     const { notes, rows } = this.context;
