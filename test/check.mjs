@@ -17,12 +17,13 @@ import {
 } from './support/runner/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/runner/stopwatch.mjs';
 
-const USAGE = `npm run check -- [STAGE…] [--all] [--shard=I/N]
+const USAGE = `npm run check -- [STAGE…] [--all] [--shard=I/N] [--list]
 
   STAGE…        only these, with what they need; corpus and queries run only if you name them
   --all         also other systems and releases, large inputs, all tests in VS Code, and fresh seeds;
                 a test that passes only at its second try fails the run
-  --shard=I/N   the Ith of N parts, for N machines`;
+  --shard=I/N   the Ith of N parts, for N machines
+  --list        print the names of the stages, and run none`;
 
 const logs = join(root, 'build', 'logs');
 const eachRelease = [...EACH_COMMIT, ...BREADTH];
@@ -93,7 +94,8 @@ function refuse(message) {
 }
 
 function readArguments() {
-  const options = { all: { type: 'boolean' }, shard: { type: 'string', default: '1/1' } };
+  const flag = { type: 'boolean' };
+  const options = { all: flag, list: flag, shard: { type: 'string', default: '1/1' } };
   try {
     return parseArgs({ options, allowPositionals: true });
   } catch (error) {
@@ -120,6 +122,15 @@ function choose(names, { all, shard }) {
   return stages.filter(({ name }) => wanted.has(name));
 }
 
+function listStages() {
+  const tiers = { 'Each commit': EACH_COMMIT, 'Also with --all': BREADTH, 'Only by name': BY_NAME };
+  for (const [title, tier] of Object.entries(tiers)) {
+    const names = tier.map(({ name }) => name).filter((name) => !name.startsWith('get-'));
+    console.log(`${title}: ${names.join(', ')}`);
+  }
+  process.exit(0);
+}
+
 /** Sets the seeds that the caller has not set. Returns a line that says how to repeat the run. */
 function chooseSeeds() {
   const settings = ['REFEREE_SEED', 'PROPERTY_SEED'].map((name) => {
@@ -131,6 +142,7 @@ function chooseSeeds() {
 
 const stopwatch = startStopwatch();
 const { values, positionals } = readArguments();
+if (values.list) listStages();
 const chosen = choose(positionals, values);
 const seeds = values.all ? chooseSeeds() : undefined;
 if (seeds) console.log(seeds);
