@@ -39,12 +39,15 @@ export function judgeRecovery(search: Omit<FoundObjects, 'objects'>, plan: Recov
   return isDoubtful ? 'needsCheck' : 'complete';
 }
 
-/** Whether a deleted claim or a replaced Secret may have gone unnoticed, since nobody agreed to a replay. */
+/**
+ * Whether the result needs old revisions that the user has not allowed us to read. They could show
+ * that a PersistentVolumeClaim was deleted too, or that a Secret was created again.
+ */
 export function lacksConsent(search: Omit<FoundObjects, 'objects'>): boolean {
   const { unsearchedEarlier, otherDeletions, latestRevision, mayHaveNamesake } = search;
   const others = otherDeletions?.isCurrent === false ? otherDeletions.unsearched : undefined;
 
-  // A kind without disks is whole without the other objects, so their recent deletions are enough.
+  // An object without volumes needs no other object, so it is enough to know the recent deletions.
   const isUnread = others?.upTo === String(latestRevision);
   const needsOthers = isUnread || mayOwnDisks(search) || mayHaveNamesake;
   const needed = needsOthers ? [unsearchedEarlier, others] : [unsearchedEarlier];

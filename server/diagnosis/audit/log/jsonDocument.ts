@@ -44,7 +44,7 @@ export class JsonDocument {
   private readonly open: Open[] = [];
   /** Open brackets of the value that is being passed over. */
   private passing = 0;
-  /** That value's text, held until it is clear whether the object around it is a bucket. */
+  /** That value's text, held until we know whether it is in a bucket: a row of Elasticsearch's counts. */
   private deferred: string | undefined;
   private readonly eventsBefore: number;
 
@@ -122,7 +122,10 @@ export class JsonDocument {
     if (this.startsLine && finder.tally.marks === marks) finder.tally.skip('unreadable');
   }
 
-  /** Reads the held text as that of no bucket, unless a key or earlier counts show that it is one. */
+  /**
+   * Searches the held text for requests, unless it seems to be in a bucket, whose count already
+   * includes them. The signs of a bucket are a member `key`, and counts earlier in the log.
+   */
   private readDeferred(): void {
     const { deferred: text, finder } = this;
     if (text === undefined || finder.tally.hasCounts) return;
