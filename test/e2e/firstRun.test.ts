@@ -41,7 +41,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
       .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().height));
     expect(heights[5]! / heights[1]!).toBeCloseTo(16, 0);
     expect(await panel.totalsText()).toMatch(
-      /^100 Pods from 12,700 keys · 7 requests · [\d.]+ MB · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Counted [\d,]+ keys Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
+      /^100 Pods from 12,700 keys · 7 requests · [\d.]+ MB · measured · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Counted [\d,]+ keys Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
     );
     expect(await panel.askedText()).toBe('pods -l app=nginx limit 100 · demo');
     expect(await panel.footer.innerText()).toContain('100 rows · more may follow');

@@ -4,13 +4,14 @@ import { gotDetails, laneLabels } from '#protocol/wording/planLabels';
 import type { Run } from '../../webview/panel/run/run';
 import { planOfRun } from '../../webview/panel/run/runPlan';
 
-/** The lane that ran, as in `12,700 keys · 7 requests · 24.8 MB → 100 Pods · 312 ms`. */
+/** The lane that ran, as in `12,700 keys · 7 requests · 24.8 MB → 100 Pods · 312 ms`. Only an API server's lane has its basis. */
 export function planText(run: Run): string {
   const plan = planOfRun(run);
   const {
     keys = '…',
     details = [],
+    basis = '',
     rows = '',
   } = laneLabels(plan).find((lane) => lane.hasRun) ?? {};
-  return `${joined([keys, ...details])} → ${joined([rows, ...gotDetails(plan)])}`;
+  return `${joined([keys, ...details, run.served ? basis : ''])} → ${joined([rows, ...gotDetails(plan)])}`;
 }

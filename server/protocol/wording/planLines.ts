@@ -26,7 +26,8 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
   const lanes = laneLabels(plan).map((lane) => ({
     ...lane,
     title: `${lane.name} ${lane.version}`.trim(),
-    detail: joined(lane.details),
+    // Our own run is always measured, and that word would not fit 80 columns beside its size.
+    detail: joined([...lane.details, lane.who === 'uncached' && lane.hasRun ? '' : lane.basis]),
     does: (lane.needsVersion ? versionAdvice : undefined) ?? workText(lane),
     // Only the lane that ran has a measured time and size.
     got: lane.hasRun || plan.ran === 'neither' ? gotDetails(plan) : [],

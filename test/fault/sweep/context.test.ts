@@ -380,9 +380,7 @@ const cases: Case[] = [
   {
     ...editor('measuring', measuring),
     shows: /sample/,
-    gaps: [
-      { request: /^\/metrics/, says: /^Your API server .*(?:default settings|probed just now)/m },
-    ],
+    gaps: [{ request: /^\/metrics/, says: /^Your API server .*(?:default settings|worked out)/m }],
     faults: FEW_FAULTS,
   },
   { ...editor('overview', overviewPage), shows: /pods/, gaps: WATCHED_SERVER, faults: FEW_FAULTS },

@@ -20,7 +20,7 @@ import { FakeMemory } from './support';
 
 const { globalState, workspaceState, secretStorage } = stored;
 const etcd = { name: 'guarded', endpoints: ['127.0.0.1:36335'], user: 'reader' };
-const LAST_PLAN = '0 keys · by its replies → 6 Pods · 2 pages · 1.0 kB · 30 ms';
+const LAST_PLAN = '0 keys · worked out → 6 Pods · 2 pages · 1.0 kB · 30 ms';
 
 function remembered(values: object): FakeMemory {
   const memory = new FakeMemory();

@@ -45,7 +45,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('valid selector');
     await panel.run();
     await says('100 rows · more may follow');
-    expect((await panel.lanes()).at(-1)).toMatch(/^12,700 keys 7 requests · 24.8 MB → /);
+    expect((await panel.lanes()).at(-1)).toMatch(/^12,700 keys 7 requests · 24.8 MB · measured → /);
     const labels = (name: string) => panel.page.locator(`.chart-box .${name}`).allTextContents();
     expect((await labels('size')).join(' ')).toBe('100 200 400 800 1,600 3,200 6,400');
     expect((await labels('matches')).join(' ')).toBe('1 2 4 8 16 32 37');

@@ -115,8 +115,8 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await panel.button('Next page').click();
     await panel.page.locator('.chart .page-start').waitFor({ state: 'attached' });
     expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
-      '1,450 evaluated (250 fetched again)',
-      'next page of the client',
+      '1,450 evaluated (later pages read 250 keys again)',
+      'next page of rows',
       'asked for, not read',
     ]);
     await takePictures(panel, 'legend');

@@ -73,7 +73,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         .poll(() => panel.page.locator('.chart-box .size').allTextContents())
         .toEqual(['100', '200', '400', '800']);
       expect(await textOf('.chart-fold')).toBe(
-        'Without a cache: etcd cannot filter by label, and 8.3 % match. So pages double.',
+        'Without a cache: etcd cannot filter by label, and 8.3 % of keys match. To find 100 matches, requests double in size.',
       );
       expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
         '1,200 evaluated',
@@ -156,7 +156,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         pages: [served.page(1)],
         total: served.servedTotal(),
       });
-      expect(await textOf('.plan-note')).toBe('To work out its keys, run the list again.');
+      expect(await textOf('.lane-keys')).toBe('keys unknown');
     });
 
     it('says in one line why it draws nothing', async () => {

@@ -68,7 +68,7 @@ describe.skipIf(noBrowser)('finding a row', () => {
     await panel.press('Next page');
     await panel.says('200 rows');
     expect(await panel.page.locator('line.page-start').allTextContents()).toEqual([
-      'Page 2 of the client begins',
+      'Page 2 of rows begins',
     ]);
     await panel.textbox('Filter').fill('web !api');
     await panel.says(/^Only the fetched pages are filtered$/);

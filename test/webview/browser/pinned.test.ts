@@ -55,6 +55,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await panel.textbox('namespace').press('Enter');
     await panel.page.getByText('Difference').waitFor();
     expect(await rowsOf(panel)).toEqual([
+      ['Run', 'Requests', 'Server read', 'Received'],
       ['Pinned', 'pods -l app=nginx limit 100', '7 requests', '12,700 keys', '24.8 MB', '×'],
       ['Now', 'pods in web -l app=nginx limit 100', '3 requests', '700 keys', '1.4 MB'],
       ['Difference', '57 % fewer', '94 % fewer', '94 % less'],
@@ -68,12 +69,39 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     );
   });
 
+  it.each([
+    ['pages', 400, ['pinned: asked for', '100', '400']],
+    ['replies without a limit', 0, ['pinned: sent', '100', '137']],
+  ])("labels the pinned run's %s as it labels the current ones", async (_, limit, labels) => {
+    const panel = await openPanel(browser);
+    onTestFinished(panel.close);
+    panel.host.list = (__, emit) => {
+      const first = data.request(1, { limit: Math.min(limit, 100), keys: 100 });
+      for (const request of [first, data.request(2, { limit, keys: 137 })]) {
+        emit({ kind: 'request', request, done: true });
+      }
+
+      return Promise.resolve(data.done({ total: data.total({ requests: 2, fetched: 237 }) }));
+    };
+    await panel.run();
+    await panel.press('More');
+    await panel.press('Pin');
+    panel.host.list = data.threePages;
+    await panel.run();
+    await panel.says('pinned: ');
+    const texts = panel.page.locator('.chart text', { hasText: 'pinned' }).or(panel.page.locator('.pinned-keys'));
+    expect(await texts.allTextContents()).toEqual(labels);
+    await panel.page.screenshot({ path: `/tmp/i243w-pin${limit}.png` });
+    await panel.page.setViewportSize({ width: 500, height: 700 });
+    await panel.page.screenshot({ path: `/tmp/i243w-pinN${limit}.png` });
+  });
+
   it('has no difference to a run that ends before its rows do', async () => {
     const panel = await pinFirstRun();
     await panel.textbox('namespace').fill('web');
     await panel.textbox('namespace').press('Enter');
     await panel.page.getByText('The runs are not compared').waitFor();
-    expect((await rowsOf(panel)).map(([name]) => name)).toEqual(['Pinned', 'Now']);
+    expect((await rowsOf(panel)).map(([name]) => name)).toEqual(['Run', 'Pinned', 'Now']);
   });
 
   async function runWithOffer(): Promise<Panel> {

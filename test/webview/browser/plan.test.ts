@@ -24,7 +24,7 @@ interface PlanState {
   readonly note?: string;
 }
 
-const OURS = '12,700 keys 7 requests · 24.8 MB → This run as a server without a cache';
+const OURS = '12,700 keys 7 requests · 24.8 MB · measured → This run as a server without a cache';
 const GOT = '100 Pods 312 ms';
 const ONE_REPLY = '100 Pods 230.0 kB · 45 ms';
 const TWO_REPLIES = '200 Pods 2 pages · 460.0 kB · 99 ms';
@@ -46,10 +46,8 @@ const STATES = {
   'unknown-version': {
     source: 'etcd',
     cost: costOf(byVersion(fromEtcd(12_700, 7), inCache(20_000))),
-    lanes: [
-      '0 or 12,700 keys 0 since 1.31, by default → Your API server Choose its version',
-      `${OURS} → ${GOT}`,
-    ],
+    lanes: ['0 or 12,700 keys unknown → Your API server Choose its version', `${OURS} → ${GOT}`],
+    note: 'By default, your API server answers from its cache if it has Kubernetes 1.31 or later.',
   },
   'ignored-limit': {
     source: 'etcd',
@@ -64,14 +62,14 @@ const STATES = {
   prefix: {
     source: 'etcd',
     query: { resource: '/config/', labelSelector: '' },
-    lanes: ['12,700 keys 7 requests · 24.8 MB → This run → 100 keys 312 ms'],
+    lanes: ['12,700 keys 7 requests · 24.8 MB · measured → This run → 100 keys 312 ms'],
   },
   cached: {
     source: 'context',
     cost: firstPageCost,
     lanes: [
       '0 keys by default → Your API server 1.34 scans 3,003 in cache',
-      `1,500 keys 4 requests → Without a cache worked out, not run → ${ONE_REPLY}`,
+      `1,500 keys 4 requests · worked out → Without a cache for comparison, not run → ${ONE_REPLY}`,
     ],
   },
   'no-cache': {
@@ -92,8 +90,8 @@ const STATES = {
       lists: [workedOut(3035, 3035, [])],
       isMetricsForbidden: false,
     },
-    lanes: [`0 or ~3,900 keys for page 2 → Your API server 1.34 scans its cache → ${TWO_REPLIES}`],
-    note: '0 keys if any Pod changed in the last minutes, by default. Run with server counters',
+    lanes: [`0 or ~3,900 keys unknown → Your API server 1.34 scans its cache → ${TWO_REPLIES}`],
+    note: 'By default, your API server answers later pages from its cache only if any Pod changed in the last minutes. Run with server counters',
   },
   measured: {
     source: 'context',
@@ -103,10 +101,22 @@ const STATES = {
       `3,886 keys 44 requests · measured → Your API server 1.34 scanned 3,035 in cache → ${TWO_REPLIES}`,
     ],
   },
+  'scanned-again': {
+    source: 'context',
+    follow: true,
+    cost: { ...costOf(inCache(3036)), lists: [workedOut(3035, 3035, [])] },
+    lanes: [`0 keys by default → Your API server 1.34 scans 3,036 in cache → ${TWO_REPLIES}`],
+    note: 'Each page scans the cache again',
+  },
+  'scanned-once': {
+    source: 'context',
+    cost: { ...costOf(inCache(9000)), lists: [workedOut(3035, 100, [100])] },
+    lanes: [`0 keys by default → Your API server 1.34 scans 9,000 in cache → ${ONE_REPLY}`],
+  },
   uncounted: {
     source: 'context',
     cost: costOf({ is: 'unknown', servedBy: 'etcd', why: 'timeout' }),
-    lanes: [`keys unknown by default → Your API server 1.34 does not use its cache → ${ONE_REPLY}`],
+    lanes: [`keys unknown → Your API server 1.34 does not use its cache → ${ONE_REPLY}`],
     note: 'did not count the keys in time',
   },
 } satisfies Record<string, PlanState>;
@@ -172,6 +182,13 @@ describe.skipIf(noBrowser)('the plan', () => {
     expect(x + width).toBeLessThanOrEqual(552);
     await takePictures(panel, name);
     expect(panel.faults).toEqual([]);
+  });
+
+  it('has the evidence in the tooltip of a figure', async () => {
+    const { page } = await drawn(STATES.etcd);
+    expect(await page.locator('.yours .flow-label').getAttribute('title')).toMatch(
+      /^Your API server .* watch cache\. This assumes default settings/,
+    );
   });
 
   it("keeps the demo's plan, bars and strip within 276 px", async () => {

@@ -57,13 +57,16 @@ export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   const limit = Number(run.query.limit);
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
   if (largest <= limit) return cause;
-  return `${cause} So pages ${largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double'}.`;
+
+  const growth =
+    largest === MAX_PAGE_KEYS ? `grow to ${counted(largest, 'key')}` : 'double in size';
+  return `${cause} To find ${counted(limit, 'match', 'matches')}, requests ${growth}.`;
 }
 
-/** Such as `1 % match` or `1 of 8 evaluated keys matches`. */
+/** Such as `1 % of keys match` or `1 of 8 evaluated keys matches`. */
 function matchesText(matched: number, evaluated: number): string {
   if (matched === 0) return 'none match';
-  if (evaluated >= MIN_KEYS_FOR_PERCENT) return `${percent(matched, evaluated)} match`;
+  if (evaluated >= MIN_KEYS_FOR_PERCENT) return `${percent(matched, evaluated)} of keys match`;
   return `${matched} of ${evaluated} evaluated keys ${matched === 1 ? 'matches' : 'match'}`;
 }
 

@@ -112,7 +112,7 @@ it('says in Recent that the replies showed who served', () => {
   const plan = servedPlan(exactLane({ keys: 0, scanned: 240 }));
   const shown = { ...plan, yours: { ...plan.yours!, settings: 'replies' as const } };
   expect(runTooltip({ ...entry, etcdCost: { ...etcdCost, plan: shown } })).toContain(
-    '(Kubernetes 1.34, by its replies) reads no keys',
+    '(Kubernetes 1.34, worked out) reads no keys',
   );
 });
 

@@ -85,7 +85,7 @@ describe('one page on a context', () => {
 
   it('gives both figures if the server hides its version', () => {
     const [yours] = laneLabels(onContext({}));
-    expect(yours).toMatchObject({ keys: '0 or 155 keys', details: ['0 since 1.31, by default'] });
+    expect(yours).toMatchObject({ keys: '0 or 155 keys', basis: 'unknown' });
   });
 
   it.each(['pods', 'secrets'])('gives both figures for an exact revision of %s', (resource) => {

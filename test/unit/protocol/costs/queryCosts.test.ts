@@ -226,7 +226,7 @@ it.each([
 });
 
 it.each([
-  [['probe', 'probe'], ', as probed just now'],
+  [['probe', 'probe'], ''],
   [['probe', 'replies'], ''],
   [['probe', 'defaults', 'replies'], ', partly with default settings'],
 ] as const)('heads figures that rest on %j with at most one basis', (bases, text) => {

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { drawingColumns } from '#cli/receipts/planOutput';
-import type { CostPlan, KnownLane } from '#protocol/costs/costPlan';
+import type { CostPlan, KnownLane, Lane, LaneCase, YourServer } from '#protocol/costs/costPlan';
 import { amountText } from '#protocol/wording/planFigures';
+import { laneLabels } from '#protocol/wording/planLabels';
 import { drawPlan, planTexts, yourServerText } from '#protocol/wording/planLines';
+import { planNote } from '#protocol/wording/planSentences';
 
 const server = { server: '', version: '1.34', settings: 'defaults' } as const;
 const cached: KnownLane = { is: 'exact', work: { servedBy: 'cache', keys: 0, scanned: 20_000 } };
@@ -51,7 +53,7 @@ it('draws a lane for the server and one for our run', () => {
 it('dashes an either-or, and wraps what arrived to fit', () => {
   expect(drawPlan(eitherOr, { columns: 80 })).toEqual([
     'etcd ╌╌╌╌ 0 or ~3,890 keys ╌╌╌> Your API server 1.34 ────────> 420 Pods',
-    '          for pages 2 to 14     scans 20,000 or 3,035          14 pages · 1.5 MB',
+    '               unknown          scans 20,000 or 3,035          14 pages · 1.5 MB',
     '                                                               601 ms',
   ]);
 });
@@ -108,4 +110,63 @@ it.each([
 ] as const)('labels the arrow of a lane that is unknown for %s: %s', (why, label) => {
   const plan: CostPlan = { ...onEtcd, yours: { ...server, lane: { is: 'unknown', why } } };
   expect(drawPlan(plan, { columns: 100 })?.[0]).toContain(`┈ ${label} ┈`);
+});
+
+const fromEtcd: KnownLane = { is: 'exact', work: { servedBy: 'etcd', keys: 700, requests: 3 } };
+const estimated: KnownLane = { is: 'about', work: { servedBy: 'etcd', keys } };
+const byVersion = (older: LaneCase['lane'], newer: LaneCase['lane']): Lane => ({
+  is: 'eitherOr',
+  on: 'version',
+  cases: [
+    { versions: { from: '1.30', to: '1.30' }, lane: older },
+    { versions: { from: '1.31' }, lane: newer },
+  ],
+});
+const uncounted = (reads: 'all' | 'untilFull') =>
+  ({ is: 'unknown', servedBy: 'etcd', why: 'notCounted', reads }) as const;
+
+it.each<[Lane, YourServer['settings'], string, string, string]>([
+  [cached, 'defaults', '0 keys', 'by default', 'assumes default settings'],
+  [cached, 'flags', '0 keys', 'worked out', 'flags'],
+  [cached, 'replies', '0 keys', 'worked out', 'continue tokens'],
+  [cached, 'probe', '0 keys', 'worked out', 'request of ours'],
+  [{ ...fromEtcd, is: 'measured' }, 'counters', '700 keys', 'measured', 'metrics'],
+  [fromEtcd, 'defaults', '700 keys', 'worked out', 'assumes default settings'],
+  [estimated, 'replies', '~3,890 keys', 'estimated', 'allows 3,000 to 6,400 keys.'],
+  [uncounted('all'), 'defaults', 'all Pods', 'by default', 'assumes default settings'],
+  [byVersion(fromEtcd, cached), 'defaults', '0 or 700 keys', 'unknown', 'default settings'],
+  [byVersion(uncounted('all'), cached), 'flags', '0 or all Pods', 'unknown', 'flags'],
+  [byVersion(uncounted('untilFull'), cached), 'flags', '0 or more keys', 'unknown', 'flags'],
+  [byVersion(cached, cached), 'defaults', '0 keys', 'by default', 'default settings'],
+])('says how it knows the keys: case %#', (lane, settings, label, basis, evidence) => {
+  const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings, lane } });
+  expect(yours).toMatchObject({ keys: label, basis, evidence: expect.stringContaining(evidence) });
+});
+
+it('gives no basis and no evidence for an arrow without a figure', () => {
+  const lane = { is: 'unknown', servedBy: 'etcd', why: 'timeout' } as const;
+  const [yours] = laneLabels({ ...onEtcd, yours: { ...server, lane } });
+  expect(yours).toMatchObject({ keys: 'keys unknown', basis: '', evidence: '' });
+});
+
+it('draws the basis of a lane that did not run', () => {
+  const drawing = drawPlan({ ...eitherOr, uncached: fromEtcd }, { columns: 100 });
+  expect(drawing?.at(-1)).toMatch(/3 requests · worked out +for comparison, not run$/);
+});
+
+it.each<[Lane, YourServer['settings'], string | undefined]>([
+  [
+    byVersion(fromEtcd, cached),
+    'defaults',
+    'By default, your API server answers from its cache if it has Kubernetes 1.31 or later.',
+  ],
+  [
+    { is: 'eitherOr', on: 'keptRevision', cases: [{ lane: cached }, { lane: fromEtcd }] },
+    'flags',
+    'Your API server answers without etcd only if its cache still has the revision.',
+  ],
+  [byVersion(cached, cached), 'defaults', undefined],
+  [byVersion(fromEtcd, estimated), 'defaults', undefined],
+])('notes when the cache answers: case %#', (lane, settings, text) => {
+  expect(planNote({ ...onEtcd, yours: { ...server, settings, lane } })?.text).toBe(text);
 });

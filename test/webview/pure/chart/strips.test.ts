@@ -121,11 +121,11 @@ describe('the strip of keys', () => {
 });
 
 describe('the line above the chart', () => {
-  const cause = 'etcd cannot filter by label, and 1 % match.';
+  const cause = 'etcd cannot filter by label, and 1 % of keys match.';
   it.each([
     [runOf([{}]), cause],
-    [runOf([{}, { limit: 200 }]), `${cause} So pages double.`],
-    [runOf([{}, { limit: 10_000 }]), `${cause} So pages grow to the cap.`],
+    [runOf([{}, { limit: 200 }]), `${cause} To find 100 matches, requests double in size.`],
+    [runOf([{}, { limit: 10_000 }]), `${cause} To find 100 matches, requests grow to 10,000 keys.`],
     [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none match.'],
     [runOf([{ matched: 100 }]), ''],
     [runOf([{}], { skipped: 1 }), ''],

@@ -169,7 +169,7 @@ function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): Legend
   if (!hasStrip && pages.some(({ unused = 0 }) => unused > 0)) add('unused', 'not evaluated');
   if (hasMatches) add('matched', 'matched');
   if (pinned.length > 0) add('outline', 'pinned run');
-  if (clientPages.includes(2)) add('page-start', 'next page of the client');
+  if (clientPages.includes(2)) add('page-start', 'next page of rows');
 
   // Each pending request is an outline, so the item would flicker while the list runs.
   const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);

@@ -103,7 +103,7 @@ function pageStarts({ clientPages = [] }: Drawing, { bars, gap }: ChartLayout): 
     const left = LEFT + x - (isLabelled ? gap / 2 : width / 6);
     return (
       <line class="page-start" x1={left} x2={left} y1={0} y2={BASE}>
-        <title>{`Page ${thousands(page)} of the client begins`}</title>
+        <title>{`Page ${thousands(page)} of rows begins`}</title>
       </line>
     );
   });
@@ -148,11 +148,14 @@ export function PageBars({ drawing: given, summary, onSelect }: PageBarsProps): 
   };
 
   const lastRow = (hasMatches ? 2 : 1) + (pinned.length > 0 ? 1 : 0);
+  const pinnedTitle = pinned[0]?.asked ? 'pinned: asked for' : 'pinned: sent';
   const outlineOf = (bar: ChartBar): VNode[] => {
-    const keys = pinned[bar.index]?.keys ?? 0;
-    const outline = rectangle('outline', bar, heightOf(keys, scale));
-    if (!bar.isLabelled) return [outline];
-    return [outline, label('pinned-keys', bar.x + bar.width / 2, lastRow, thousands(keys))];
+    const page = pinned[bar.index];
+    const outline = rectangle('outline', bar, heightOf(page?.keys ?? 0, scale));
+    if (!page || !bar.isLabelled) return [outline];
+
+    const size = thousands(chartSizeOf(page));
+    return [outline, label('pinned-keys', bar.x + bar.width / 2, lastRow, size)];
   };
 
   const height = BASE + lastRow * ROW_HEIGHT + 1 - top;
@@ -170,7 +173,7 @@ export function PageBars({ drawing: given, summary, onSelect }: PageBarsProps): 
       {hasMatches && label('row-title', -LEFT, 2, 'matched')}
       {layout.bars.some(({ unusedHeight }) => unusedHeight > 0) && hatch()}
       {layout.bars.filter(({ index }) => index < pages.length).map(barOf)}
-      {pinned.length > 0 && label('row-title', -LEFT, lastRow, 'pinned keys')}
+      {pinned.length > 0 && label('row-title', -LEFT, lastRow, pinnedTitle)}
       {layout.bars.filter(({ index }) => index < pinned.length).flatMap(outlineOf)}
       {earlier && countOf(earlier, earlier.count, 'earlier')}
       {middle && onlyPinned.length === 0 && countOf(middle, middle.count + omitted, 'more')}

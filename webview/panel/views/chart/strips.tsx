@@ -82,7 +82,7 @@ function keyParts(range: KeyRange, run: Run): Part[] {
   const { evaluated, unused, unread, refetched, discarded } = range;
   const unusedName = run.phase === 'done' ? 'not needed' : 'not evaluated';
   const extras: string[] = [];
-  if (refetched > 0) extras.push(`${thousands(refetched)} fetched again`);
+  if (refetched > 0) extras.push(`later pages read ${counted(refetched, 'key')} again`);
   if (discarded) extras.push(`${thousands(discarded)} more in interrupted pages`);
   const again = extras.length > 0 ? ` (${extras.join(', ')})` : '';
   return [

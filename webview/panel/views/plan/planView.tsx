@@ -48,8 +48,9 @@ export function PlanView({ plan, controller, progress, children }: PlanViewProps
           aria-hidden="true"
         >
           <span class="shaft" />
-          <span class="flow-label" title={lane.bounds || undefined}>
-            <b class="lane-keys">{lane.keys}</b> <small>{joined(lane.details)}</small>
+          <span class="flow-label" title={`${lane.sentence} ${lane.evidence}`.trim()}>
+            <b class="lane-keys">{lane.keys}</b>{' '}
+            <small>{joined([...lane.details, lane.basis])}</small>
           </span>
           <span class="shaft" />
           <span class="tip" />

@@ -1,9 +1,10 @@
 /** The plan of the shown run, with its note. It grows while the list runs. */
 import type { VNode } from 'preact';
-import type { CostPlan } from '#protocol/costs/costPlan';
+import { spanOfLane, toFigure, type CostPlan } from '#protocol/costs/costPlan';
 import { isServed } from '#protocol/costs/served';
 import { planNote } from '#protocol/wording/planSentences';
 import { keptText, otherListsText, uncountedText } from '#protocol/wording/servedText';
+import { keyRangeOf } from '../../chart/keyRange';
 import type { PanelState } from '../../panelState';
 import { isElsewhere, isRunning, type Run } from '../../run/run';
 import { useRunningSeconds } from '../../run/runningSeconds';
@@ -60,7 +61,9 @@ function Progress({ run }: { readonly run: Run }): VNode {
 function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNode | null {
   const note = planNote(plan);
   const kept = isServed(run.total) && !isRunning(run) ? keptText(run.total) : '';
-  const text = [kept, note?.text, unmeasuredText(run)].filter(Boolean).join(' ');
+  const text = [kept, note?.text, rescanText(plan, run), unmeasuredText(run)]
+    .filter(Boolean)
+    .join(' ');
   if (text === '') return null;
 
   const measure = (): void => {
@@ -80,6 +83,14 @@ function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNo
       )}
     </p>
   );
+}
+
+/** Says why the server scans more objects than the strip below the chart has keys. */
+function rescanText({ yours, got }: CostPlan, run: Run): string {
+  const scanned = yours && spanOfLane(yours.lane, 'scanned');
+  const range = scanned && toFigure(got.pages ?? 1).likely > 1 && keyRangeOf(run);
+  if (!range || scanned.likely <= range.evaluated + range.unused + (range.unread ?? 0)) return '';
+  return 'Each page scans the cache again, so an object can count more than once.';
 }
 
 /** Says why the lane is not measured, although the user has asked for the server's counters. */

@@ -58,6 +58,13 @@ export function Pinned({ state, controller: { store } }: ViewProps): VNode | nul
     <div class="pinned-runs">
       {lead && <p>{lead}</p>}
       <table aria-label="Pinned run">
+        <tr>
+          <th scope="col">Run</th>
+          <td class="query" />
+          <th scope="col">Requests</th>
+          <th scope="col">Server read</th>
+          <th scope="col">Received</th>
+        </tr>
         {row(
           'Pinned',
           runLabel(pinned.run, status),

@@ -106,9 +106,10 @@ async function serve(isCached: IsCached, version = 'v1.34.3', given: Evidence[] 
     });
     const lanes = lanesOfServedRun(list, facts, { total, lists: [{ ...total, workedOut }] });
     const [yours] = laneLabels({ ran: 'yours', state: 'done', got: {}, ...lanes });
+    const evidence = lanes.yours?.settings === 'defaults' ? '' : ` from ${lanes.yours?.settings}`;
     return {
       whyEtcd: lanes.yours?.whyEtcd,
-      shows: `${yours?.keys}, ${yours?.details.at(-1)}`,
+      shows: `${yours?.keys}, ${yours?.basis}${evidence}`,
       scanned: yours?.work.figure,
       servers: pages.map(({ servedBy }) => servedBy),
       probes: probes().length,
@@ -145,25 +146,43 @@ describe('a run', () => {
   const ANY = { resourceVersion: '0', toEnd: false };
 
   it.each<[string, IsCached, Partial<ListRequest>, string, number]>([
-    ['a busy resource', BUSY, {}, '0 keys, by its replies', 0],
-    ['a quiet resource', QUIET, {}, '80 keys, by its replies', 0],
-    ['no cache', NO_CACHE, {}, '100 keys, by its replies', 0],
-    ['a snapshot that is dropped', (_, n) => n < 3, {}, '40 keys, by its replies', 0],
-    ['one page from etcd among others', (_, n) => n !== 1, {}, '20 keys, by its replies', 0],
-    ['two pages', QUIET, { limit: 60n }, '40 keys, probed just now', 1],
-    ['two pages with a selector', BUSY, { ...APP, limit: 6n }, '0 keys, probed just now', 0],
-    ['one page with a selector', OLD_ETCD, APP, '100 keys, probed just now', 1],
-    ['a last page', QUIET, { continueToken: tokenAt('p89\0') }, '10 keys, probed just now', 1],
+    ['a busy resource', BUSY, {}, '0 keys, worked out from replies', 0],
+    ['a quiet resource', QUIET, {}, '80 keys, worked out from replies', 0],
+    ['no cache', NO_CACHE, {}, '100 keys, worked out from replies', 0],
+    ['a snapshot that is dropped', (_, n) => n < 3, {}, '40 keys, worked out from replies', 0],
+    [
+      'one page from etcd among others',
+      (_, n) => n !== 1,
+      {},
+      '20 keys, worked out from replies',
+      0,
+    ],
+    ['two pages', QUIET, { limit: 60n }, '40 keys, worked out from probe', 1],
+    ['two pages with a selector', BUSY, { ...APP, limit: 6n }, '0 keys, worked out from probe', 0],
+    ['one page with a selector', OLD_ETCD, APP, '100 keys, worked out from probe', 1],
+    [
+      'a last page',
+      QUIET,
+      { continueToken: tokenAt('p89\0') },
+      '10 keys, worked out from probe',
+      1,
+    ],
     [
       'the token of a 410',
       QUIET,
       { continueToken: tokenAt('p89\0', -1) },
-      '0 keys, probed just now',
+      '0 keys, worked out from probe',
       1,
     ],
     ['one small page', NO_CACHE, { limit: 500n }, '0 keys, by default', 0],
-    ['version 0', OLD_ETCD, ANY, '0 keys, probed just now', 1],
-    ['version 0 without a cache', NO_CACHE, { ...ANY, ...APP }, '100 keys, probed just now', 1],
+    ['version 0', OLD_ETCD, ANY, '0 keys, worked out from probe', 1],
+    [
+      'version 0 without a cache',
+      NO_CACHE,
+      { ...ANY, ...APP },
+      '100 keys, worked out from probe',
+      1,
+    ],
     ['Events', NO_CACHE, { ...APP, resource: 'events' }, '100 keys, worked out', 0],
   ])('of %s shows its keys and their basis', async (_, isCached, request, shows, probes) => {
     expect(await (await serve(isCached)).run(request)).toMatchObject({ shows, probes });
@@ -201,7 +220,7 @@ describe('a run', () => {
   it('needs no version for a token of the cache', async () => {
     // The cache of 1.38 would scan fewer, but its tokens have no slash.
     expect(await (await serve(BUSY, '')).run()).toMatchObject({
-      shows: '0 keys, by its replies',
+      shows: '0 keys, worked out from replies',
       scanned: '300',
     });
   });
@@ -233,8 +252,8 @@ describe('a run', () => {
 
 describe('explain', () => {
   it.each<[string, IsCached, RegExp, number]>([
-    ['a busy resource', BUSY, /probed just now\) would read no keys.*A write or a compaction/, 0],
-    ['a quiet resource', QUIET, /probed just now\) would read 80 keys.*A write or a compaction/, 0],
+    ['a busy resource', BUSY, /worked out\) would read no keys.*A write or a compaction/, 0],
+    ['a quiet resource', QUIET, /worked out\) would read 80 keys.*A write or a compaction/, 0],
     [
       'no cache',
       NO_CACHE,
@@ -281,7 +300,7 @@ describe('explain', () => {
 
   it('knows that a cache in use serves version 0 too', async () => {
     const { explained } = await serve(BUSY);
-    expect((await explained({ resourceVersion: '0' })).answer).toContain('probed just now');
+    expect((await explained({ resourceVersion: '0' })).answer).toContain('worked out');
   });
 
   it('asks for a later page of Secrets, of which it reads only one', async () => {
