@@ -116,7 +116,7 @@ export class ListPanel {
     return this.frame.getByRole('region', { name: 'Row count and actions' });
   }
 
-  /** The lane that ran, once its list has ended: `100 Pods from 12,700 keys · 7 requests · 34.8 MB · 566 ms`. */
+  /** The lane that ran, once its list has ended: `100 Pods from 12,700 keys · 7 requests · 34.8 MB · measured · 566 ms`. */
   async planText(): Promise<string> {
     const plan = this.totals.locator('.plan:not(:has(.got.running))');
     return await plan.evaluate((element) => {

@@ -49,7 +49,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         '0 keys by default → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
       ]);
       expect(await textOf('.plan-note')).toBe(
-        "The API server's own counters are unknown: this user may not read /metrics.",
+        "Each page scans the cache again, so an object can count more than once. The API server's own counters are unknown: this user may not read /metrics.",
       );
       expect(await panel.page.locator('.chart-box .bar').count()).toBe(0);
       expect(await textOf('.strip-labels')).toBe('3,003 evaluated');
@@ -73,7 +73,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         .poll(() => panel.page.locator('.chart-box .size').allTextContents())
         .toEqual(['100', '200', '400', '800']);
       expect(await textOf('.chart-fold')).toBe(
-        'Without a cache: etcd cannot filter by label, and 8.3 % of keys match. To find 100 matches, requests double in size.',
+        'Without a cache: etcd cannot filter by label, so requests double in size to find 100 matches.',
       );
       expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
         '1,200 evaluated',

@@ -89,11 +89,10 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     panel.host.list = data.threePages;
     await panel.run();
     await panel.says('pinned: ');
-    const texts = panel.page.locator('.chart text', { hasText: 'pinned' }).or(panel.page.locator('.pinned-keys'));
+    const texts = panel.page
+      .locator('.chart text', { hasText: 'pinned' })
+      .or(panel.page.locator('.pinned-keys'));
     expect(await texts.allTextContents()).toEqual(labels);
-    await panel.page.screenshot({ path: `/tmp/i243w-pin${limit}.png` });
-    await panel.page.setViewportSize({ width: 500, height: 700 });
-    await panel.page.screenshot({ path: `/tmp/i243w-pinN${limit}.png` });
   });
 
   it('has no difference to a run that ends before its rows do', async () => {

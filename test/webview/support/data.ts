@@ -444,7 +444,7 @@ const SUMMARY: ExplainedList['summary'] = {
     { payer: 'etcd', text: 'only reports its revision' },
     { payer: 'API server', text: 'scans all pods in its cache: 50,000 objects' },
     { payer: 'Client', text: 'gets at most 100 objects: ~310 kB as JSON, ~190 kB as protobuf' },
-    { payer: 'Flow control', text: "takes 3 seats of the server's limit on concurrent requests" },
+    { payer: 'Flow control', text: "takes 3 seats of the server's concurrency limit" },
   ],
   basis: 'Based on a count of 50,000 objects and a sample of 500. ~ marks an estimate.',
   figures: { etcdKeys: '0', scanned: '50,000', sent: '~310 kB' },

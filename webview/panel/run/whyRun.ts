@@ -53,14 +53,13 @@ export function requestsWithFixedPages(run: Run): string {
 export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   if (selectorsOf(run).length === 0 || run.skipped > 0 || matched >= evaluated) return '';
 
-  const cause = `etcd cannot filter by ${filterName(run)}, and ${matchesText(matched, evaluated)}.`;
+  const cause = `etcd cannot filter by ${filterName(run)}`;
   const limit = Number(run.query.limit);
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
-  if (largest <= limit) return cause;
+  if (largest <= limit) return `${cause}, and ${matchesText(matched, evaluated)}.`;
 
-  const growth =
-    largest === MAX_PAGE_KEYS ? `grow to ${counted(largest, 'key')}` : 'double in size';
-  return `${cause} To find ${counted(limit, 'match', 'matches')}, requests ${growth}.`;
+  const growth = largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double in size';
+  return `${cause}, so requests ${growth} to find ${counted(limit, 'match', 'matches')}.`;
 }
 
 /** Such as `1 % of keys match` or `1 of 8 evaluated keys matches`. */

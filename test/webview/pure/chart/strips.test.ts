@@ -124,8 +124,14 @@ describe('the line above the chart', () => {
   const cause = 'etcd cannot filter by label, and 1 % of keys match.';
   it.each([
     [runOf([{}]), cause],
-    [runOf([{}, { limit: 200 }]), `${cause} To find 100 matches, requests double in size.`],
-    [runOf([{}, { limit: 10_000 }]), `${cause} To find 100 matches, requests grow to 10,000 keys.`],
+    [
+      runOf([{}, { limit: 200 }]),
+      'etcd cannot filter by label, so requests double in size to find 100 matches.',
+    ],
+    [
+      runOf([{}, { limit: 10_000 }]),
+      'etcd cannot filter by label, so requests grow to the cap to find 100 matches.',
+    ],
     [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none match.'],
     [runOf([{ matched: 100 }]), ''],
     [runOf([{}], { skipped: 1 }), ''],
