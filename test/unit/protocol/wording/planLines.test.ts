@@ -140,7 +140,8 @@ it.each<[Lane, YourServer['settings'], string, string, string]>([
   [byVersion(cached, cached), 'defaults', '0 keys', 'by default', 'default settings'],
 ])('says how it knows the keys: case %#', (lane, settings, label, basis, evidence) => {
   const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings, lane } });
-  expect(yours).toMatchObject({ keys: label, basis, evidence: expect.stringContaining(evidence) });
+  expect(yours).toMatchObject({ keys: label, basis });
+  expect(yours?.evidence).toContain(evidence);
 });
 
 it('gives no basis and no evidence for an arrow without a figure', () => {
