@@ -50,6 +50,10 @@ export class Totals {
     return { ...this.sum, error, ...(resume === '' ? {} : { continueToken: resume }) };
   }
 
+  setDuration(durationMs: number): void {
+    this.sum &&= { ...this.sum, durationMs };
+  }
+
   /** A token may have lost its key, or etcd refused the keys below a granted one. */
   markSkipped(): void {
     this.sum &&= { ...this.sum, mayHaveSkipped: true, remainingItemCount: null };

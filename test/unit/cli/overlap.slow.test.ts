@@ -5,7 +5,7 @@ import { runApp } from '#cli/app';
 import { StoppedError } from '#cli/exit';
 import { latin1, utf8 } from '#common/cluster/bytes';
 import { readSmallFile } from '#common/files/smallFile';
-import { systemClock } from '#common/time/clock';
+import { systemClock, type Clock } from '#common/time/clock';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { etcdRefusals, startFakeEtcd } from '#test/etcd/fakeEtcd';
 import { longDialTimeout } from '#test/processes/longDialTimeout';
@@ -35,11 +35,14 @@ interface Setting {
   readonly damage?: string;
   readonly refusedPage?: number;
   readonly isTTY?: boolean;
+  readonly names?: readonly string[];
+  readonly clock?: Clock;
 }
 
 /** Lists seven ConfigMaps in pages of two. */
 async function get(flags: string, setting: Setting = {}) {
   const { onRow, damaged, damage = DAMAGES.farTime, refusedPage, isTTY = false } = setting;
+  const { names: stored = NAMES, clock = systemClock } = setting;
   const header = { clusterId: 1n, memberId: 1n, revision: 9n, raftTerm: 1n };
   const revisions = { createRevision: 2n, modRevision: 2n, version: 1n, lease: 0n };
   const starts: string[] = [];
@@ -49,7 +52,7 @@ async function get(flags: string, setting: Setting = {}) {
       const [start, end] = [latin1(key), latin1(rangeEnd)];
       if (!start.startsWith(PREFIX) || limit !== 2n) return { header, kvs: [], count: 0n };
       if (starts.push(start) === refusedPage) throw etcdRefusals.denied;
-      const rest = NAMES.filter((name) => PREFIX + name >= start && PREFIX + name < end);
+      const rest = stored.filter((name) => PREFIX + name >= start && PREFIX + name < end);
       const kvs = rest.slice(0, 2).map((name) => ({
         ...revisions,
         key: utf8(PREFIX + name),
@@ -67,7 +70,7 @@ async function get(flags: string, setting: Setting = {}) {
   };
   const env = { ...longDialTimeout, ETCDCTL_ENDPOINTS: etcd.endpoint };
   const rows = { isTTY, columns: undefined, write };
-  const { context, notes, stop } = keptContext({ env, clock: systemClock, rows });
+  const { context, notes, stop } = keptContext({ env, clock, rows });
   const args = ['get', 'configmaps', '-n', 'shop', '--chunk-size=2', ...flags.split(' ')];
   const code = await runApp(args, context, '0');
   return { code, printed, starts, notes: notes.join('\n') };
@@ -90,6 +93,14 @@ describe('the next LIST', () => {
     const inTurn = await get(`-o ${format} --verbose`);
     expect(beside).toMatchObject({ code: 0, printed: NAMES, starts: inTurn.starts });
     expect(beside.notes).toContain('7 keys · 4 requests');
+  });
+
+  it('leaves the printing of a full last page in the time of the list', async () => {
+    let now = 0;
+    const clock = { now: () => 0, monotonic: () => now };
+    const onRow = () => Promise.resolve((now += 5000));
+    const { notes } = await get('-o json', { names: NAMES.slice(0, 4), clock, onRow });
+    expect(notes).toMatch(/4 keys · 2 requests · .* · 20 s ·/);
   });
 
   /** How many pages etcd is asked for while the first page's rows are slow to print. */
@@ -189,7 +200,11 @@ describe('a list that ends early', () => {
   });
 
   it('reports a damaged object before the refusal of the next page', async () => {
-    const { printed, notes } = await get('-o json', { damaged: 'p2', refusedPage: 2 });
+    const { printed, notes } = await get('-o json', {
+      damaged: 'p2',
+      refusedPage: 2,
+      onRow: untilPage('p1', 2),
+    });
     expect(printed).toEqual(['p1']);
     expect(notes).toContain(`${PREFIX}p2`);
   });
