@@ -1,4 +1,5 @@
 /** Finds the objects of a recovery, each in the state that it had before its deletion began. */
+import type { KeyValue } from '#engine/etcd/interfaces';
 import { pathSegmentNameErrors } from '#engine/kube/selectors/index';
 import { RequestError } from '#engine/lists/errors';
 import type { PrepareOptions } from '#engine/lists/prepare';
@@ -15,7 +16,7 @@ import type { FoundObject, FoundObjects, OtherRoot, RecoveryQuery } from './foun
 import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, preloadVolumes, VOLUMES } from './states/claims';
 import { findEarlierDeletions } from './states/earlierDeletions';
-import { findDeletedDefinitions, findHeld, findLivingNamespace } from './states/latestStates';
+import { findHeld, findLivingNamespace } from './states/latestStates';
 import {
   findDeletedNamespace,
   findNamespace,
@@ -29,6 +30,7 @@ import { findOtherDeletions } from './states/otherDeletions';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
 import { checkVolumes } from './states/volumes';
+import { builtInKindOf } from './verdict';
 
 export type FindOptions = HistoryOptions & Partial<Pick<PrepareOptions, 'notice'>>;
 
@@ -49,8 +51,8 @@ interface Selection {
   readonly revision?: number;
   /** The Namespace of the states, unless one object was named. */
   readonly own?: State | undefined;
-  /** The key or prefix of the states. Missing for a whole namespace. */
-  readonly path?: RawKey;
+  /** What the named object or resource has at the source's latest revision. */
+  readonly current?: readonly KeyValue[];
   /** Where to look for objects that were deleted before these states. */
   readonly earlierPath?: RawKey | undefined;
   readonly otherRoots?: readonly OtherRoot[];
@@ -78,7 +80,7 @@ export async function findObjects(
   const latest = Number(query.revision ?? 0) || finder.window.latest;
   await timeline.checkRevision(latest);
   const selection = await select(finder, { ...scope, isChosen: !!query.revision }, latest);
-  const { states, reason, revision, own, path, earlierPath, otherRoots = [] } = selection;
+  const { states, reason, revision, own, current = [], earlierPath, otherRoots = [] } = selection;
   const upTo = revision ?? latest;
 
   const found = new Map<RawKey, FoundObject>();
@@ -161,9 +163,12 @@ export async function findObjects(
     mayHaveNamesake: single && !isChosen && (await mayHaveNamesake(finder, single)),
     revision,
     replacedAt: own?.replacedAt,
-    ownNamespace: own && (await findLivingNamespace(finder, own, found, states)),
-    held: path === undefined ? [] : await findHeld(finder, path, states),
-    deletedDefinitions: await findDeletedDefinitions(finder, states),
+    ownNamespace: own && (await findLivingNamespace(finder, own, objects)),
+    definitions: objects
+      .filter((each) => builtInKindOf(each) === 'CustomResourceDefinition')
+      .filter((each) => each.reason === 'object' || each.revision < window.latest)
+      .map(({ name, revision }) => ({ name, revision })),
+    held: findHeld(finder, states, current),
     ...earlier,
     lacksHistory: noHistory !== undefined,
     otherDeletions,
@@ -233,7 +238,7 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
 
   const path = [target.path.slice(1), namespace].filter((part) => part !== '');
   const key = keyOf(finder, ...path, name ?? '');
-  if (!name) return { ...(await selectResource(finder, key, scope, latest)), path: key };
+  if (!name) return selectResource(finder, key, scope, latest);
 
   const state = await finder.find(key, latest);
   const namesakes = state && !scope.isChosen ? await findNamesakes(finder, state) : [];
@@ -244,7 +249,8 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
   // A StatefulSet replaces a deleted claim with an empty one.
   const earlierPath = target.name === CLAIMS ? key : undefined;
   const states = state && namesakes.length === 0 ? [state] : [];
-  return { states, reason: 'object', path: key, earlierPath };
+  const current = await finder.timeline.get(key, finder.window.latest);
+  return { states, reason: 'object', current: current ? [current] : [], earlierPath };
 }
 
 async function selectNamespace(
@@ -279,13 +285,13 @@ async function selectResource(
   if (own?.isCompacted) finder.noteGap('compacted', rawKey(own.kv));
   const revision = own?.revision ?? latest;
   const states: State[] = [];
-  for (const kv of await finder.timeline.list(prefix, revision)) {
-    states.push(await finder.beforeDeletion(kv, revision));
-  }
+  const listed = await finder.timeline.list(prefix, revision);
+  for (const kv of listed) states.push(await finder.beforeDeletion(kv, revision));
 
   // At the latest revision, go on and add the objects that are already deleted.
   if (revision < finder.window.latest) {
-    return { states, reason: 'resource', revision, own, earlierPath: prefix };
+    const current = await finder.timeline.list(prefix, finder.window.latest);
+    return { states, reason: 'resource', revision, own, current, earlierPath: prefix };
   }
 
   const keys = new Set(states.map(({ kv }) => rawKey(kv)));
@@ -297,5 +303,5 @@ async function selectResource(
     keys.add(deletion.key);
   }
 
-  return { states, reason: 'resource', own, earlierPath: prefix };
+  return { states, reason: 'resource', own, current: listed, earlierPath: prefix };
 }

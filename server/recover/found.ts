@@ -95,9 +95,7 @@ export interface Namesake {
 }
 
 /** The named object, which exists at the source's latest revision. */
-export interface NotDeleted extends ObjectName {
-  /** In ms since 1970. */
-  readonly createdAt: number | undefined;
+export interface NotDeleted extends DatedObject {
   /** The source's history may still have an earlier object of this name. */
   readonly mayHaveEarlier: boolean;
 }
@@ -108,19 +106,14 @@ export interface HeldObject extends ObjectName {
   readonly finalizers: readonly string[];
 }
 
-/** A found CRD that is deleted. */
-export interface DeletedDefinition {
-  /** `PLURAL.GROUP` */
-  readonly name: string;
-  /** The last revision before its deletion began. */
-  readonly revision: number;
-  /** The number of its objects at that revision. */
-  readonly objects: number;
+interface DatedObject extends ObjectName {
+  /** In ms since 1970. */
+  readonly createdAt: number | undefined;
 }
 
 export interface OwnNamespace {
-  /** A few of the found objects, newest first, and then the Namespace. Times are in ms since 1970. */
-  readonly newest: readonly (ObjectName & { readonly createdAt: number | undefined })[];
+  /** A few of the found objects, newest first, and then the Namespace. */
+  readonly newest: readonly DatedObject[];
 }
 
 /** Why the objects may not be all that was asked for. */
@@ -154,7 +147,8 @@ export interface FoundObjects {
   readonly ownNamespace?: OwnNamespace | undefined;
   /** Not looked for in a whole namespace, where all objects go together. */
   readonly held?: readonly HeldObject[];
-  readonly deletedDefinitions?: readonly DeletedDefinition[];
+  /** The found CRDs that the user named, or that are not in their latest state. */
+  readonly definitions?: readonly Pick<FoundObject, 'name' | 'revision'>[];
   /** Not among the objects, newest first. Without what a recovery would leave out. */
   readonly deletedEarlier: readonly EarlierDeletion[];
   /** Set if `deletedEarlier` may lack some. That alone leaves the objects complete. */

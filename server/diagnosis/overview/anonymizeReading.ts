@@ -104,10 +104,6 @@ function anonymizeText(text: string, field: string, names: Anonymizer): string {
       return names.replace('field', text, OBJECT_FIELDS);
     case 'kind':
       return names.replace('kind', text, KINDS);
-    case 'ownerKinds':
-      return names.replace('kind', text, PUBLIC_KINDS);
-    case 'finalizers':
-      return names.replace('finalizer', text);
     case 'path':
       return text.replace(/[^/]+/g, (part) =>
         PATH_PARTS.has(part) || API_VERSION.test(part) ? part : word(part),
@@ -128,6 +124,7 @@ function anonymizeText(text: string, field: string, names: Anonymizer): string {
     case 'resource':
     case 'root':
     case 'stored':
+    case 'withoutCrd':
     case 'index':
     case 'subresource':
       if (text.includes('/') || field === 'index') return text.split('/').map(word).join('/');

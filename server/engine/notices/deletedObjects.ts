@@ -1,7 +1,10 @@
 /** Says which objects of a list are being deleted and what holds them, and whether their namespace is. */
 import { utf8 } from '#common/cluster/bytes';
-import { plainText, truncate } from '#common/text/escape';
+import { cellText, plainText, truncate } from '#common/text/escape';
 import { isEveryKind } from '#common/text/keyPrefix';
+import { thousands } from '#common/text/numbers';
+import { utcMoment } from '#common/text/utcTime';
+import type { Clock } from '#common/time/clock';
 import { isEtcdError } from '#engine/etcd/errors';
 import { DecodeError } from '#engine/kube/decode/errors';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
@@ -15,30 +18,28 @@ import { listAt, textAt } from '#engine/lists/targets/jsonFields';
 import type { StoredValue } from '#engine/lists/targets/target';
 import type { NamespaceRead, OpenList, Source } from '#engine/sources/source';
 import type { ListItem } from '#engine/store/interfaces';
-import { deletionsText, terminatingText, type Deletions } from '#protocol/wording/deletionText';
+import { heldByText } from '#protocol/wording/deletionText';
 
 const MAX_FINALIZERS = 100;
 const MAX_MESSAGE_LENGTH = 1000;
-/** Only a Pod has a deadline. */
-const NO_DEADLINE = -Infinity;
 
-/** What the notes need once the list has ended. */
-export interface EndedList {
-  readonly opened: Pick<OpenList, 'readNamespace'>;
-  readonly now: number;
-  /** The revision that was listed, which may be an old one. */
-  readonly revision: bigint | undefined;
-  readonly signal: AbortSignal;
+interface Deletions {
+  readonly count: number;
+  /** The object whose deletion began first, and when, in ms since 1970. */
+  readonly first: { readonly name: string; readonly since: number };
+  readonly finalizers: readonly string[];
 }
 
 export class DeletedObjects {
-  /** By deadline, since a snapshot's time is looked up only at the end, and only if a Pod needs it. */
+  /** By deadline, since a snapshot's time is looked up only at the end. */
   private readonly deletions = new Map<number, Deletions>();
   private hasRows = false;
 
   constructor(
     private readonly source: Pick<Source, 'etcd' | 'snapshot'>,
-    private readonly request: Pick<ListRequest, 'resource' | 'namespace'>,
+    private readonly request: Pick<ListRequest, 'resource' | 'namespace' | 'continueToken'>,
+    private readonly opened: Pick<OpenList, 'readNamespace'>,
+    private readonly run: { readonly clock: Clock; readonly signal: AbortSignal },
   ) {}
 
   add(items: readonly ListItem<StoredValue>[]): void {
@@ -57,44 +58,49 @@ export class DeletedObjects {
     const first = { name: path, since: deletionStart(markedAt, masked) };
     const one = { count: 1, first, finalizers: holdingFinalizers(masked) ?? [] };
 
-    const isPod = object.kind === 'Pod' && object.apiVersion === 'v1';
-    const deadline = isPod ? markedAt : NO_DEADLINE;
+    // Only a Pod has a deadline.
+    const deadline = object.kind === 'Pod' && object.apiVersion === 'v1' ? markedAt : -Infinity;
     const others = this.deletions.get(deadline);
     this.deletions.set(deadline, others ? merge(others, one) : one);
   }
 
-  /** The notes, each without its last full stop. None for a list in which nothing is being deleted. */
-  async describe(end: EndedList): Promise<string[]> {
-    const notes = [await this.describeObjects(end), await this.describeNamespace(end)];
-    return notes.filter((note) => note !== undefined);
+  /** The notes on a list of this revision, each without its last full stop. */
+  async describe({ resourceVersion }: { readonly resourceVersion: bigint }): Promise<string[]> {
+    const objects = await this.describeObjects(resourceVersion);
+    const namespace = await this.describeNamespace(resourceVersion);
+    return [objects, namespace].filter((note) => note !== undefined);
   }
 
-  /** Only the note on the objects, as for a later page. */
-  async describeObjects(end: EndedList): Promise<string | undefined> {
-    const time = await this.findTime(end);
-    const overdue = [...this.deletions].filter(([deadline]) => deadline <= time);
+  private async describeObjects(revision: bigint): Promise<string | undefined> {
+    if (this.deletions.size === 0) return undefined;
+
+    // If a snapshot does not tell its time, all deadlines have passed.
+    const { findWriteTime } = await import('#engine/sources/snapshot/writeTime');
+    const { source, run } = this;
+    const time = source.snapshot
+      ? await findWriteTime(source, run.signal, revision)
+      : run.clock.now();
+    const overdue = [...this.deletions].filter(([deadline]) => deadline <= (time ?? Infinity));
     if (overdue.length === 0) return undefined;
 
-    return deletionsText(overdue.map(([, deletions]) => deletions).reduce(merge));
+    const { count, first, finalizers } = overdue.map(([, each]) => each).reduce(merge);
+    const [name, since] = [plainText(first.name), utcMoment(first.since)];
+    const held = heldByText(finalizers);
+    if (count === 1) return `1 object (${name}) is being deleted, since ${since}${held}`;
+
+    // The finalizers are those of all objects, so they must not follow the name of one.
+    return `${thousands(count)} objects are being deleted${held}; the first (${name}) since ${since}`;
   }
 
-  /** The time against which Pods' deadlines count. If a snapshot does not tell it, all have passed. */
-  private async findTime({ now, revision, signal }: EndedList): Promise<number> {
-    const hasPods = this.deletions.keys().some((deadline) => deadline !== NO_DEADLINE);
-    if (!hasPods || this.source.snapshot === undefined) return now;
+  /** Only for the first page of a list of every kind in one namespace. */
+  private async describeNamespace(revision: bigint): Promise<string | undefined> {
+    const { namespace: name, continueToken } = this.request;
+    if (!isEveryKind(this.request) || name === '' || continueToken !== '') return undefined;
 
-    const { findWriteTime } = await import('#engine/sources/snapshot/writeTime');
-    return (await findWriteTime(this.source, signal, revision)) ?? Infinity;
-  }
-
-  private async describeNamespace(end: EndedList): Promise<string | undefined> {
-    const { namespace: name } = this.request;
-    if (!isEveryKind(this.request) || name === '') return undefined;
-
-    const namespace = await (end.opened.readNamespace?.() ?? this.readStoredNamespace(end));
+    const subject = `the namespace ${plainText(name)}`;
+    const namespace = await (this.opened.readNamespace?.() ?? this.readStoredNamespace(revision));
     if (namespace === 'missing') {
-      const text = `the namespace ${plainText(name)} no longer exists, but it still has objects`;
-      return this.hasRows ? text : undefined;
+      return this.hasRows ? `${subject} no longer exists, but it still has objects` : undefined;
     }
 
     const since = Date.parse(textAt(namespace, 'metadata', 'deletionTimestamp'));
@@ -103,12 +109,12 @@ export class DeletedObjects {
     const conditions = listAt(namespace, 'status', 'conditions')
       .filter((each) => textAt(each, 'status') === 'True')
       .map((each) => `${textAt(each, 'type')}: ${textAt(each, 'message').replace(/\.$/, '')}`)
-      .map((text) => truncate(text, MAX_MESSAGE_LENGTH));
-    return terminatingText(name, since, conditions);
+      .map((text) => cellText(truncate(text, MAX_MESSAGE_LENGTH)));
+    return [`${subject} is Terminating, since ${utcMoment(since)}`, ...conditions].join('. ');
   }
 
   /** Undefined if etcd refuses or fails the read, which must not fail a list that is complete. */
-  private async readStoredNamespace({ revision = 0n, signal }: EndedList): Promise<NamespaceRead> {
+  private async readStoredNamespace(revision: bigint): Promise<NamespaceRead> {
     const { etcd, snapshot } = this.source;
     if (etcd === undefined) return undefined;
 
@@ -117,6 +123,7 @@ export class DeletedObjects {
       import('#engine/sources/kubernetesRoots'),
     ]);
     const { reader, root } = etcd;
+    const { signal } = this.run;
     const { namespace } = this.request;
     const key = utf8(`${normalizeRoot(root)}namespaces/${namespace}`);
     try {

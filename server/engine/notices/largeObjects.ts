@@ -7,7 +7,8 @@ import type { StoredObject } from '#engine/kube/decode/storedObject';
 import { toPrintable, withoutSecretData } from '#engine/kube/print/printable';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { StoredValue } from '#engine/lists/targets/target';
-import { findBulkField } from '#engine/sources/history/bulkField';
+import { findBulkField, measureFields } from '#engine/sources/history/bulkField';
+import { pathText } from '#engine/sources/history/changes';
 import { shownForm } from '#engine/sources/shownForm';
 import type { Source } from '#engine/sources/source';
 import type { ListItem } from '#engine/store/interfaces';
@@ -81,7 +82,8 @@ export class LargeObjects {
     const options = { ...shownForm(this.source, this.list), key, modRevision: 0n };
     try {
       const whole = toPrintable(object, { ...options, reveal: true }).value;
-      return findBulkField(whole, toPrintable(object, options).value);
+      const fields = measureFields(whole, toPrintable(object, options).value);
+      return pathText(findBulkField([fields])?.path ?? []);
     } catch (error) {
       if (error instanceof DecodeError) return '';
 

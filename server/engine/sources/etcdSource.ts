@@ -100,11 +100,10 @@ export function etcdSource(
       const { revision } = await reader.status(reader.currentEndpoint, { signal: options.signal });
       const writeTime = await findWriteTime({ etcd }, options.signal);
       const dated = { ...usage, backup: { snapshot, revision: String(revision), writeTime } };
-      if (!snapshot.damage) return dated;
 
       // The damage may have taken the Namespace, or a CRD.
-      const groups = usage.groups.map((group) => ({ ...group, hasCrd: undefined }));
-      return { ...dated, groups, isDamaged: true, missingNamespace: undefined };
+      const unknown = { missingNamespace: undefined, withoutCrd: undefined };
+      return snapshot.damage ? { ...dated, isDamaged: true, ...unknown } : dated;
     },
     checkToken: (token, search, signal) => checkTokenOnEtcd(storage(signal), token, search),
     resources: (signal, options) => countResources(storage(signal), options),

@@ -31,10 +31,7 @@ export async function countResources(
       }));
   const onFound = onPartial && ((soFar: CountedPrefix[]) => onPartial(describe(soFar)));
   const { prefixes, cut } = await discoverPrefixes(from.etcd, root, from.signal, onFound);
-  const resources = describe(
-    prefixes,
-    withDetails ? await findDefinedPrefixes(from, prefixes) : undefined,
-  );
+  const resources = describe(prefixes, withDetails ? await findDefined(from, prefixes) : undefined);
   if (!cut) return resources;
 
   // The first entry says for the whole list that it is incomplete.
@@ -52,18 +49,10 @@ function toCountedResource(root: Uint8Array, entry: CountedPrefix): CountedResou
   };
 }
 
-function findDefinedPrefixes(from: StorageRead, prefixes: CountedPrefix[]): Promise<Set<string>> {
+/** Returns a set that includes the name of each stored custom resource that has a definition. */
+async function findDefined(from: StorageRead, prefixes: CountedPrefix[]): Promise<Set<string>> {
   const names = prefixes.flatMap((entry) => toDiscoveredResource(entry) ?? []).map(qualifiedName);
   const stored = prefixes.find(({ prefix }) => utf8Lossy(prefix) === DEFINITIONS_PREFIX)?.keys ?? 0;
-  return findDefined(from, names, stored);
-}
-
-/** Returns a set that includes each of these custom resources that has a definition. etcd has `stored` definitions. */
-export async function findDefined(
-  from: StorageRead,
-  names: readonly string[],
-  stored: number,
-): Promise<Set<string>> {
   if (stored < MAX_LISTED_PER_WANTED * names.length) return new Set(await definitionNames(from));
 
   const isDefined = await sideBySide(names, (name) => hasCrd(from, name));

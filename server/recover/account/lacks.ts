@@ -79,10 +79,10 @@ function extraFiles({ plan, search }: Recovery, options: AccountOptions): Item[]
   ];
 }
 
-/** Commands that recover the objects that were deleted with their CRD. */
+/** Commands that recover the objects that go with a CRD. */
 function objectsOfDefinitions({ search }: Recovery, options: AccountOptions): Item[] {
-  return (search.deletedDefinitions ?? []).flatMap(({ name, revision, objects }) => [
-    `The ${counted(objects, 'object')} of the CRD ${name}, whose deletion also deletes its objects. Create the CRD first, and follow the summary of:`,
+  return (search.definitions ?? []).flatMap(({ name, revision }) => [
+    `The objects of the CRD ${name}. Deleting a CRD also deletes its objects. Create the CRD first, and follow the summary of:`,
     recoverIntoNewFile({ resource: name, namespace: '' }, revision, options),
   ]);
 }

@@ -1,7 +1,7 @@
 /** What a reader must know first: that what they named is not deleted, or not yet. */
 import { cellText } from '#common/text/escape';
 import { wrapText } from '#common/text/wrapText';
-import { finalizersText } from '#protocol/wording/deletionText';
+import { heldByText } from '#protocol/wording/deletionText';
 import type { Recovery } from '../recover';
 import { builtInKindOf } from '../verdict';
 import { adviseRevision } from './lacks';
@@ -61,9 +61,8 @@ export function heldLines({ search }: Recovery, options: AccountOptions): string
   if (first === undefined) return [];
 
   const names = listObjects(held, options.verbose, options.query.namespace === '');
-  const finalizers = [...new Set(held.flatMap((each) => each.finalizers))];
-  const state = finalizers.length > 0 ? `held by ${finalizersText(finalizers)}` : 'being deleted';
-  const fact = `At revision ${latestRevision}, ${names} still existed, ${state}.`;
+  const holders = heldByText(held.flatMap((each) => each.finalizers)) || ', being deleted';
+  const fact = `At revision ${latestRevision}, ${names} still existed${holders}.`;
   if (held.every((each) => each.finalizers.includes('orphan'))) return wrapped(fact);
 
   const warning =

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { qualifiedName } from '#common/cluster/groupResource';
 import { cellText } from '#common/text/escape';
 import { thousands } from '#common/text/numbers';
-import { utcClock, utcDay } from '#common/text/utcTime';
+import { utcMoment } from '#common/text/utcTime';
 import { wrapText } from '#common/text/wrapText';
 import type { ObjectName, RecoveryQuery } from '../found';
 import { builtInKindOf } from '../verdict';
@@ -54,7 +54,7 @@ export const numbered = (steps: readonly Step[]): string[] =>
   steps.flatMap(({ number, heading, items }) => section(`${number}. ${heading}:`, items));
 
 export const utcTime = (at: number | undefined): string =>
-  at === undefined ? 'an unknown time' : `${utcDay(at)} ${utcClock(at)} UTC`;
+  at === undefined ? 'an unknown time' : utcMoment(at);
 
 /** The arguments of `etcd-list` for a recovery, without its source. */
 export function recoverWords(

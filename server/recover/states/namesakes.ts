@@ -44,16 +44,13 @@ export async function findNotDeleted(
   { kv }: State,
   isChosen: boolean,
 ): Promise<NotDeleted | undefined> {
-  const { oldest, latest } = finder.window;
-  const key = rawKey(kv);
-  const current = await finder.existing(key, latest);
-  if (current?.kv.createRevision !== kv.createRevision) return undefined;
+  if (!(await finder.stillExists(kv))) return undefined;
 
   // With a chosen revision we look for no earlier object, and a new claim counts even with equal content.
-  const name = finder.nameOf(key);
+  const name = finder.nameOf(rawKey(kv));
   const isSearchCut = finder.gaps.some(({ kind }) => kind === 'unsearched');
   const isOpen = isChosen || isSearchCut || holdsData(name);
-  const mayHaveEarlier = isOpen && kv.createRevision > oldest;
+  const mayHaveEarlier = isOpen && kv.createRevision > finder.window.oldest;
   return { ...name, createdAt: finder.creationTime(kv), mayHaveEarlier };
 }
 

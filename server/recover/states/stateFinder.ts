@@ -129,6 +129,12 @@ export class StateFinder {
     return kv && !this.isBeingDeleted(kv) ? { kv, revision } : undefined;
   }
 
+  /** Whether this very object is still there at the latest revision, and is not being deleted. */
+  async stillExists(kv: KeyValue): Promise<boolean> {
+    const current = await this.existing(rawKey(kv), this.window.latest);
+    return current?.kv.createRevision === kv.createRevision;
+  }
+
   isBeingDeleted(kv: KeyValue): boolean {
     const isMarked = withObject(kv, this.etcd, ({ metadata }) => {
       // Helm marks its record of a release first, and refuses to upgrade one with that mark.

@@ -217,10 +217,10 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
   test('finds when the namespace was created, unless one object is named', async (c) => {
     const creationTimestamp = '2026-03-04T05:06:07Z';
     await c.put(NAMESPACE, 'good', { creationTimestamp });
-    await c.put('configmaps/shop/a');
+    await c.put('configmaps/shop/a', 'good', { creationTimestamp });
     for (const query of [{}, { resource: 'cm' }]) {
       expect((await c.find(query)).ownNamespace?.newest).toMatchObject([
-        { name: 'a', createdAt: undefined },
+        { name: 'a', createdAt: Date.parse(creationTimestamp) },
         { name: 'shop', createdAt: Date.parse(creationTimestamp) },
       ]);
     }

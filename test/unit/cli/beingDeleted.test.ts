@@ -1,12 +1,18 @@
 /** A list says which of its objects are being deleted, and a list of every kind whether its namespace is. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { runApp } from '#cli/app';
+import { StoppedError } from '#cli/exit';
 import { utf8, utf8Lossy } from '#common/cluster/bytes';
+import { systemClock } from '#common/time/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { startFakeCluster } from '#test/apiServer/fakeCluster';
 import { startSavedDemo } from '#test/backups/savedDemo';
 import { encodeEnvelope } from '#test/objects/encode';
 import { messageField, varintField } from '#test/objects/wire';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { runCommand } from '#test/processes/inProcess';
+import { PATIENT } from './runningWatch';
+import { keptContext } from './support';
 
 const object = (kind: string, name: string, metadata: object = {}, body: object = {}) => ({
   apiVersion: 'v1',
@@ -169,4 +175,33 @@ it('dates an object by its mark if its grace period is longer than any date', as
   const mark = { ...marked('2020-01-02'), deletionGracePeriodSeconds: 9e15 };
   const { code, stderr } = await (await onEtcd([object('Pod', 'a', mark)]))('get pods -A');
   expect([code, stderr]).toEqual([0, expect.stringContaining('since 2020-01-02 03:04:05 UTC')]);
+});
+
+it.each([
+  ['-w', 1],
+  ['--watch-only', 0],
+])('get %s notes only the objects of a list that it prints', async (flag, notes) => {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const store = (each: KubeObject) => etcd.store.put(keyOf(each), utf8(JSON.stringify(each)));
+  store(object('ConfigMap', 'main', marked('2020-01-02', 'a.example/guard')));
+  const kept = keptContext({ clock: systemClock, env: longDialTimeout });
+  const ended = runApp(
+    ['get', 'cm', '-A', flag, `--endpoints=${etcd.endpoint}`],
+    kept.context,
+    '0',
+  );
+  const changeAndRead = (): string => {
+    store(object('ConfigMap', 'busy'));
+    return kept.rows.join('');
+  };
+
+  // The second row of this name is a change, so the list has ended.
+  await expect.poll(changeAndRead, PATIENT).toMatch(/busy.*busy/s);
+  const found = kept.notes.filter((line) => line.includes('being deleted'));
+  kept.stop.abort(new StoppedError('interrupt'));
+  await ended;
+  expect(found).toEqual(
+    Array(notes).fill(expect.stringContaining('1 object (yard/main) is being deleted')),
+  );
 });

@@ -60,7 +60,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     const usage = await start(maps);
     const printed = await usage.text('usage configmaps --verbose');
     expect(printed).toContain(
-      'The field metadata.managedFields takes about 100 % of the large configmaps, with up to 20 managers each.',
+      'The field metadata.managedFields takes about 100 % of the large configmaps as JSON, with up to 20 managers each.',
     );
     expect(printed).not.toMatch(/outside of etcd/);
     expect((await usage.json('usage configmaps')).resources[0]?.contents?.largestField).toEqual({
@@ -80,7 +80,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     ['ConfigMap', {}, { data: { big: text(9), small: text(1) } }, 'data.big'],
     ['ConfigMap', {}, { data: { a: text(3), b: text(3), c: text(3) } }, 'data'],
     ['Pod', {}, { status: { history: [{ note: text(9) }] } }, 'status.history'],
-    ['Pod', {}, { spec: { a: { b: { c: text(9) } } } }, 'spec.a.b'],
+    ['Pod', {}, { spec: { a: { b: { c: text(9) } } } }, 'spec.a.b.c'],
     ['Secret', { annotations: { private: text(9) } }, {}, 'metadata.annotations'],
     ['Pod', { labels: { a: text(1) }, annotations: { a: text(1) } }, {}, undefined],
     ['Secret', {}, { data: { private: text(9) } }, 'data'],
@@ -109,7 +109,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     ]);
     const printed = await usage.text('usage configmaps');
     expect(printed).toContain(
-      'The field status.log takes about 100 % of the configmaps (named report-*).',
+      'The field status.log takes about 100 % of the configmaps (named report-*) as JSON.',
     );
     expect(printed).not.toContain('find what creates them');
   });
@@ -121,7 +121,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
       object('Secret', 'held', heldBy('a.example/guard')),
     ]);
     expect(await usage.text('usage secrets')).toContain(
-      "6 of the 9 secrets have no ownerReferences; the others' owners are of kind Job, CronJob. 1 of the 9 secrets is being deleted, held by the finalizer a.example/guard.",
+      '6 of the 9 secrets have no ownerReferences. 1 of the 9 secrets is being deleted, held by the finalizer a.example/guard.',
     );
     expect((await usage.json('usage secrets')).resources[0]?.contents).toMatchObject({
       exact: true,
@@ -130,7 +130,6 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
       unreadable: 0,
       beingDeleted: 1,
       finalizers: ['a.example/guard'],
-      hasCrd: null,
     });
   });
 
@@ -139,7 +138,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     async (owner) => {
       const usage = await start(many(3, (i) => object('Pod', `p${i}`, owner)));
       expect(await usage.text('usage pods')).not.toMatch(
-        /ownerReferences;|being deleted|unreadable/,
+        /no ownerReferences|being deleted|unreadable/,
       );
     },
   );
@@ -156,11 +155,13 @@ describe('on etcd', () => {
   const entry = (number: number, key: string, kB: number): Uint8Array =>
     field(number, field(1, key), field(2, text(kB)));
 
-  it('measures protobuf as it is stored, where JSON would make data a third larger', async () => {
-    const value = secret([entry(12, 'private', 11)], entry(2, 'private', 9));
+  it('names no entry or annotation of a protobuf Secret', async () => {
+    const value = secret([entry(12, 'private', 16)], entry(2, 'private', 3));
     const usage = await onEtcdWith([['secrets/yard/a', value]]);
     const printed = await usage.text('usage secrets');
-    expect(printed).toContain('The field metadata.annotations takes about 55 % of the secrets.');
+    expect(printed).toContain(
+      'The field metadata.annotations takes about 80 % of the secrets as JSON.',
+    );
     expect(printed).not.toContain('private');
   });
 
@@ -213,6 +214,8 @@ describe('on etcd', () => {
       (i) => [`acme.example/${plural}/yard/c${i}`, object('Acme', `c${i}`, metadata)] as const,
     );
   const defined = (plural: string) => [`${CRDS}/${plural}.acme.example`, {}] as const;
+  const apiService = (group: string) =>
+    [`apiregistration.k8s.io/apiservices/v1.${group}`, {}] as const;
   const pods = [stored(object('Pod', 'web')), stored(object('Pod', 'leaving', heldBy()))];
 
   it.each(['usage', 'usage -n yard'])('%s names what has no CRD, or is held', async (line) => {
@@ -223,31 +226,56 @@ describe('on etcd', () => {
       ...custom('cranes'),
       defined('barges'),
       defined('cranes'),
+      apiService('acme.example'),
     ]);
     const { sentences } = (await usage.json(line)).verdict;
     expect(sentences.filter((each) => /CRD|being deleted/.test(each))).toEqual([
       '2 of the 2 barges.acme.example are being deleted, held by the finalizers acme.example/moor, acme.example/unload.',
-      'The resource crates.acme.example has no CRD here.',
+      'There is no CRD here for crates.acme.example.',
     ]);
   });
 
-  it('counts the resources beyond the third that have no CRD', async () => {
-    const usage = await onEtcdWith(['as', 'bs', 'cs', 'ds', 'es'].flatMap((name) => custom(name)));
-    const printed = await usage.text('usage');
-    expect(printed.match(/has no CRD here/g)).toHaveLength(3);
-    expect(printed).toContain('2 more resources have no CRD');
+  it.each([
+    ['an aggregated API server has its group', [apiService('acme.example')], []],
+    ["the etcd is an aggregated API server's own", [], []],
+    ['its group is gone', [apiService('apps')], ['crates.acme.example']],
+  ])('finds out whether a resource lacks a CRD if %s', async (_, services, lacking) => {
+    const route = ['routes/yard/web', object('Route', 'web')] as const;
+    const usage = await onEtcdWith([...custom('crates'), route, ...services]);
+    const { resourcesWithoutCrd, verdict } = await usage.json('usage');
+    expect(resourcesWithoutCrd).toEqual(lacking);
+    expect(verdict.sentences.filter((each) => each.includes('no CRD'))).toHaveLength(
+      lacking.length,
+    );
+    expect(await usage.text('overview --anonymize -o json')).not.toMatch(/acme|crates/);
+  });
+
+  it('counts the resources beyond the third whose objects are held', async () => {
+    const held = ['as', 'bs', 'cs', 'ds', 'es'].flatMap((name) =>
+      custom(name, heldBy('a.example/b')),
+    );
+    const printed = await (await onEtcdWith(held)).text('usage');
+    expect(printed.match(/are being deleted/g)).toHaveLength(3);
+    expect(printed).toContain('Finalizers hold objects of 2 more resources.');
   });
 
   it("anonymizes owners' kinds, annotations and finalizers", async () => {
     const annotations = { 'acme.example/note': text(400) };
     const usage = await onEtcdWith(
-      [ownedBy('Acme'), ownedBy('Job'), heldBy('acme.example/guard')].map((metadata, i) =>
+      [
+        { ...ownedBy('Acme'), labels: { largest: text(1) } },
+        ownedBy('Job'),
+        heldBy('acme.example/guard'),
+      ].map((metadata, i) =>
         stored(object('ConfigMap', `${'abc'[i]}`, { annotations, ...metadata })),
       ),
     );
-    expect((await usage.text('overview -o json')).match(/acme/gi)).toHaveLength(3);
+    const shown = await usage.text('overview -o json');
+    for (const name of ['Acme one', 'acme.example/note', 'acme.example/guard']) {
+      expect(shown).toContain(name);
+    }
     const hidden = await usage.text('overview --anonymize -o json');
     expect(hidden).not.toMatch(/acme/i);
-    expect(hidden).toMatch(/metadata\.annotations\.field-1 .* kind kind-1, Job\..* finalizer-1/);
+    expect(hidden).toMatch(/metadata\.annotations\.field-1 .* finalizers-1/);
   });
 });

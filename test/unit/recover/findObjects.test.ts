@@ -323,3 +323,20 @@ it('gives no manifest for an object that is damaged inside', async () => {
   const [object] = (await find({ resource: 'pod', name: 'torn' })).objects;
   expect(object).toMatchObject({ value: undefined, unreadable: 'damaged' });
 });
+
+it('reads the values of a resource once', async () => {
+  const etcd = await startEtcd();
+  const { put, mark, find } = stagedCluster(etcd);
+  const data = { data: { text: 'x'.repeat(100_000) } };
+  await put('namespaces/shop');
+  for (const name of ['a', 'b']) await put(`configmaps/shop/${name}`, 'good', {}, data);
+  await put('configmaps/shop/held');
+  await mark('configmaps/shop/held');
+
+  // Otherwise the search for deletions would replay these writes.
+  etcd.compact(etcd.store.revision - 1n);
+  const { held, cost } = await find({ resource: 'cm' });
+  expect(held).toMatchObject([{ name: 'held' }]);
+  expect(cost.bytes).toBeGreaterThan(200_000);
+  expect(cost.bytes).toBeLessThan(300_000);
+});

@@ -94,7 +94,8 @@ describe('a CRD', () => {
     },
   });
 
-  async function recoverCrd(names: readonly string[], isDeleted: boolean) {
+  async function recoverCrd(words: string, isDeleted: boolean) {
+    const names = ['shop', 'bank'];
     const { write, remove, run } = await start();
     write(PATH, definition());
     for (const name of names) {
@@ -112,21 +113,26 @@ describe('a CRD', () => {
       remove(PATH);
     }
 
-    return { run, ...(await run(`recover crd/${NAME}`)) };
+    return { run, ...(await run(`recover ${words}`)) };
   }
 
-  it('that is deleted has a command that recovers its objects in all namespaces', async () => {
-    const { summary, run } = await recoverCrd(['shop', 'bank'], true);
-    expect(summary).toContain(`The 2 objects of the CRD ${NAME}`);
-    const [, command = ''] = /etcd-list (recover .*?) --endpoints/.exec(summary) ?? [];
-    expect((await run(command)).stdout.match(/^kind: Tariff/gm)).toHaveLength(2);
-  });
-
   it.each([
-    ['still exists', ['shop'], false],
-    ['had no objects', [], true],
-  ])('that %s has no such command', async (_, names, isDeleted) => {
-    const { summary, stdout } = await recoverCrd(names, isDeleted);
+    [`crd/${NAME}`, true],
+    ['crd', true],
+    // As in a backup from before the deletion.
+    [`crd/${NAME}`, false],
+  ])(
+    'recover %s has a command for its objects in all namespaces (deleted: %s)',
+    async (words, isDeleted) => {
+      const { summary, run } = await recoverCrd(words, isDeleted);
+      expect(summary).toContain(`The objects of the CRD ${NAME}. Deleting a CRD also deletes`);
+      const [, command = ''] = /etcd-list (recover .*?) --endpoints/.exec(summary) ?? [];
+      expect((await run(command)).stdout.match(/^kind: Tariff/gm)).toHaveLength(2);
+    },
+  );
+
+  it('that exists, and was not named, has no such command', async () => {
+    const { summary, stdout } = await recoverCrd('crd', false);
     expect(stdout).toContain(`name: ${NAME}`);
     expect(summary).not.toContain('of the CRD');
   });
@@ -137,16 +143,22 @@ describe('a namespace', () => {
     'dates a Secret that was made again: %s',
     async (words) => {
       const { etcd, put, remove, run } = await start();
-      for (const name of ['db', 'a', 'b', 'c']) put('Secret', name);
+      put('Secret', 'undated');
+      for (const [i, name] of ['db', 'a', 'b', 'c'].entries()) {
+        put('Secret', name, { creationTimestamp: `2025-02-0${i + 1}T00:00:00Z` });
+      }
+
       remove('secrets/shop/db');
       put('Secret', 'db', { creationTimestamp: '2026-05-06T07:08:09Z' });
-      etcd.store.compact(put('ConfigMap', 'kube-root-ca.crt'));
+      etcd.store.compact(
+        put('ConfigMap', 'kube-root-ca.crt', { creationTimestamp: '2026-06-01T00:00:00Z' }),
+      );
       const { summary, stdout } = await run(`recover ${words} --show-secrets`);
       expect(summary).toMatch(
         /^The namespace is not deleted here, and deletions before the compaction/,
       );
       expect(summary).toContain(
-        'at: 2026-05-06 07:08:09 UTC: secret/db an unknown time: secret/c an unknown time: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
+        'at: 2026-05-06 07:08:09 UTC: secret/db 2025-02-04 00:00:00 UTC: secret/c 2025-02-03 00:00:00 UTC: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
       );
       expect(stdout).toMatch(/^# The namespace is not deleted here/);
     },

@@ -1,5 +1,6 @@
 /** Finds resources and storage roots by their keys, without definitions. */
 import { utf8Lossy } from '#common/cluster/bytes';
+import { sideBySide } from '#common/time/sideBySide';
 import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
 import {
   BUILT_IN,
@@ -10,7 +11,7 @@ import {
   rootBytes,
   type Resource,
 } from '#engine/kube/resources/resources';
-import { readNamesBelow, type StorageRead } from './definitions';
+import { definitionNames, hasCrd, readNamesBelow, type StorageRead } from './definitions';
 import { discoverPrefixes, type StoredPrefix } from './discover';
 import { parseResourceWord } from './matchCrds';
 
@@ -87,7 +88,8 @@ export async function findDiscoveredResource(
   if (services.length === 0) return findByPrefixes(from, name);
 
   const atRoot = mayBeAtRoot(name) ? await probeResource(from, '', name, name) : undefined;
-  return atRoot ?? findInGroups(from, name, aggregatedGroups(services, definitions));
+  const groups = aggregatedGroups(services, definitions).slice(0, MAX_GROUPS);
+  return atRoot ?? findInGroups(from, name, groups);
 }
 
 async function findInGroups(
@@ -154,9 +156,23 @@ function guessPlural(singular: string): string {
 function aggregatedGroups(services: readonly string[], definitions: readonly string[]): string[] {
   const defined = new Set(definitions.map((name) => name.slice(name.indexOf('.') + 1)));
   const groups = new Set(services.map((service) => service.slice(service.indexOf('.') + 1)));
-  return [...groups]
-    .filter((group) => group.includes('.') && !DOTTED_GROUPS.has(group) && !defined.has(group))
-    .slice(0, MAX_GROUPS);
+  return [...groups].filter(
+    (group) => group.includes('.') && !DOTTED_GROUPS.has(group) && !defined.has(group),
+  );
+}
+
+/** Those of these custom resources, `PLURAL.GROUP`, that have no CRD although they need one. */
+export async function findWithoutCrd(from: StorageRead, names: string[]): Promise<string[]> {
+  const isDefined = await sideBySide(names, (name) => hasCrd(from, name));
+  const lacking = names.filter((_, i) => !isDefined[i]);
+  if (lacking.length === 0) return [];
+
+  // An aggregated API server needs no CRD. If it has an etcd of its own, that has no APIServices.
+  const services = await readNamesBelow(from, API_SERVICES);
+  if (services.length === 0) return [];
+
+  const aggregated = aggregatedGroups(services, await definitionNames(from));
+  return lacking.filter((name) => !aggregated.includes(name.slice(name.indexOf('.') + 1)));
 }
 
 /** An empty storage root, and other known roots that have keys. */

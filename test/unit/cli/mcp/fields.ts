@@ -38,14 +38,13 @@ export const FIELDS = {
   usage: {
     '': `findings verdict sentences remedies exact total resources unsized uncounted otherKeys databases snapshot
       alarms history largestObjects mostRewritten families outside failedWrites seconds scrapedAt
-      notes health blindSpots footnotes read`,
+      notes health blindSpots footnotes read resourcesWithoutCrd`,
     findings: `${CARD} summary`,
     verdict: 'cause sentences',
     remedies: 'text commands',
     total: SIZES,
     resources: `resource prefix namespaces contents ${SIZES}`,
-    'resources.contents': `exact largestField withOwner withoutOwner unreadable beingDeleted ownerKinds
-      finalizers hasCrd`,
+    'resources.contents': `exact largestField withOwner withoutOwner unreadable beingDeleted finalizers`,
     // `field` is the name of a field, not its value.
     'resources.contents.largestField': LARGEST_FIELD,
     'resources.namespaces': `namespace ${SIZES}`,

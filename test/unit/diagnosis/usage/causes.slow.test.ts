@@ -266,8 +266,8 @@ describe('the writer', () => {
     expect(verdict.sentences).toEqual([
       expect.stringMatching(/named r-\* .* kB on average, written by many\.$/),
       expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
-      'The field data.blob takes about 98 % of the configmaps (named r-*).',
-      'The field data.blob takes about 100 % of the large configmaps.',
+      'The field data.blob takes about 98 % of the configmaps (named r-*) as JSON.',
+      'The field data.blob takes about 100 % of the large configmaps as JSON.',
     ]);
     expect(families[0]).toMatchObject({ writer: 'many', exact: true });
   });

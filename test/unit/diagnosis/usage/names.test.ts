@@ -53,7 +53,7 @@ async function measure(
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: ({ isDeleted }) => Promise.resolve(isDeleted ? {} : { writer: 'kneader' }),
     findMainAuthor: () => Promise.resolve(undefined),
-    measureFields: () => Promise.resolve([]),
+    measureFields: () => Promise.resolve(undefined),
   });
   const resources = breakdown.groups.map(({ resource, live }) =>
     resourceUsage(resource, live.bytes),
@@ -167,7 +167,7 @@ describe('the object that Events are about', () => {
     const value = encodeEnvelope('v1', 'Event', Buffer.concat([node, text(3, 'Rebooted')]));
     const place = new UsageTotals('/registry').places.find('/registry/events/a/b');
     expect(originOfValue(place, value)).toEqual({
-      metadata: {},
+      metadata: { owners: [] },
       family: { kind: 'events', name: 'reason Rebooted' },
       involvedObject: 'Node n1',
     });
