@@ -1,7 +1,8 @@
 /** Runs the command line. Prints errors, and returns the exit code. */
 import { parseArgs, type ParseOptions } from './args/parse';
+import { STRAY_WORD } from './args/strayPassword';
 import { closedByReader, note, warn, type Context } from './context';
-import { CliError, ExitCode } from './exit';
+import { CliError, ExitCode, usageError } from './exit';
 import { STDIN } from './files/readText';
 import { inputsOf, isFile, isPipe, keepHead } from './recognize/inputs';
 import { withExpandedFiles } from './files/wildcards';
@@ -35,12 +36,14 @@ async function parseAndRun(
   isDemo: boolean,
 ): Promise<ExitCode> {
   let context = given;
+  let doubtfulWord: string | undefined;
   try {
     const width = Math.min(context.rows.columns ?? HELP_WIDTH, HELP_WIDTH);
     const isTerminal = context.rows.isTTY;
     const options = { env: context.env, version, width, isDemo, isTerminal, canRead };
     const parsed = parseArgs(argv, { ...options, invocation: context.invocation });
     if (parsed.kind === 'plan') {
+      doubtfulWord = parsed.doubtfulWord;
       if (parsed.warning !== undefined) warn(context, parsed.warning);
       const plan = await withExpandedFiles(parsed.plan, context.signal);
       const list = plan.command === 'get' && { list: plan.request };
@@ -59,8 +62,10 @@ async function parseAndRun(
     await context.rows.write(parsed.text);
     return parsed.exitCode ?? ExitCode.done;
   } catch (error) {
-    const { reportError } = await import('./errors/describeError');
-    return reportError(error, context);
+    const { describeError, reportError } = await import('./errors/describeError');
+    const { text, exitCode } = describeError(error, context);
+    const mayLeak = doubtfulWord && exitCode === ExitCode.usage && text.includes(doubtfulWord);
+    return reportError(mayLeak ? usageError(STRAY_WORD) : error, context);
   }
 }
 

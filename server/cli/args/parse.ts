@@ -35,7 +35,7 @@ import { recoverCommand } from './recover';
 import { resourcesCommand } from './resources';
 import { runCommand } from './run';
 import { serveCommand } from './serve';
-import { refuseStrayPassword, withoutStrayPassword } from './strayPassword';
+import { checkStrayPassword, withoutStrayPassword } from './strayPassword';
 import { checkCommand, decodeCommand, encodeCommand } from './token';
 import { usageCommand } from './usage';
 import type { Plan } from './commandPlan';
@@ -45,6 +45,8 @@ export type Parsed =
       readonly kind: 'plan';
       readonly plan: Plan;
       readonly warning?: string | undefined;
+      /** An operand that may be the user's password. */
+      readonly doubtfulWord?: string | undefined;
       readonly invocation: Pick<Invocation, 'source' | 'demo'>;
     }
   | { readonly kind: 'text'; readonly text: string; readonly exitCode?: ExitCode };
@@ -83,9 +85,10 @@ function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
 
   const words = normalizeArgv(argv, program);
   let given: SourceFlags = {};
+  let doubtfulWord: string | undefined;
   program.hook('preAction', (_program, command) => {
     given = command.opts();
-    refuseStrayPassword(words, command.args, given, options.env);
+    doubtfulWord = checkStrayPassword(words, command.args, given, options.env);
   });
   try {
     program.parse(words, { from: 'user' });
@@ -111,7 +114,7 @@ function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
     plan.command === 'demo'
       ? { demo: words.slice(0, words.indexOf('--') + 1) }
       : { source: givenSource(given, program, options) };
-  return { kind: 'plan', plan, warning: describeUnread(snapshots), invocation };
+  return { kind: 'plan', plan, warning: describeUnread(snapshots), doubtfulWord, invocation };
 }
 
 /**

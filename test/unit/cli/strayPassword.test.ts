@@ -1,5 +1,11 @@
-import { expect, it } from 'vitest';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { runApp } from '#cli/app';
 import { parseArgs } from '#cli/args/parse';
+import { startFakeEtcd } from '#test/etcd/fakeEtcd';
+import { longDialTimeout } from '#test/processes/longDialTimeout';
+import { tempFolder } from '#test/tempFolder';
+import { keptContext } from './support';
 
 const parse = (line: string, env = {}) =>
   parseArgs(line.split(' '), { env, version: '1', width: 100 });
@@ -59,4 +65,45 @@ it.each([
   'explain kubectl get pods --user ada web',
 ])('leaves the words of kubectl alone in %s', (line) => {
   expect(parse(line)).toMatchObject({ kind: 'plan' });
+});
+
+/** Runs a command on an empty etcd, and types a password at the prompt. */
+async function run(line: string, env = {}) {
+  const header = { clusterId: 1n, memberId: 1n, revision: 9n, raftTerm: 1n };
+  const etcd = await startFakeEtcd({
+    authenticate: () => ({ token: 't' }),
+    status: () => ({ header, version: '3.6.4' }),
+    range: () => ({ header, kvs: [], count: 0n }),
+  });
+  onTestFinished(() => etcd.stop());
+  const askSecret = () => Promise.resolve('typed');
+  const { context, notes } = keptContext({ env: { ...longDialTimeout, ...env }, askSecret });
+  const code = await runApp([...line.split(' '), `--endpoints=${etcd.endpoint}`], context, '1');
+  return { code, said: notes.join('\n') };
+}
+
+it.each([
+  'get --user root Tulip7 pods',
+  'get --user root Tulip7',
+  'history --user=root Tulip7 widgets',
+  'run --user root Tulip7 queries.etcdlist',
+])('does not repeat the first operand of %s, which does not exist', async (line) => {
+  const { code, said } = await run(line);
+  expect([code, said]).toEqual([2, expect.stringContaining('unexpected word after --user')]);
+  expect(said).not.toMatch(/tulip/i);
+});
+
+it.each([
+  ['get widgets --user root', {}, 'no resource "widgets"'],
+  ['get --user root widgets', { ETCDCTL_PASSWORD: 'Tulip7' }, 'no resource "widgets"'],
+  ['get --user root widgets --encryption-config=none.yaml', {}, 'none.yaml'],
+  ['get --user root pods --field-selector=size=1', {}, 'field label not supported'],
+  ['get --user root deployments.apps web -n shop', {}, 'deployments.apps "web" not found'],
+])('keeps the error of %s', async (line, env, error) => {
+  expect((await run(line, env)).said).toContain(error);
+});
+
+it('keeps an error that names an existing file after the user', async () => {
+  const file = join(tempFolder({ 'a.etcdlist': 'list pods --limt=1' }), 'a.etcdlist');
+  expect((await run(`run --user root ${file}`)).said).toContain('has 1 error');
 });
