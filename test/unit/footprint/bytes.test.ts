@@ -115,6 +115,11 @@ it('a search at version 0 says that a watch cache ignores the limit', async () =
   expect(limits[0]).toBe(500);
 });
 
+it('a search at version 0 goes on with growing pages if the server obeys its limit', async () => {
+  const { limits } = await read(configMaps(60, 0), search(' --resource-version=0 --limit=1'));
+  expect(limits.slice(0, 7)).toEqual([1, 1, 2, 4, 8, 16, 32]);
+});
+
 it("MCP's usage reads pages of at most 32 objects, also of Pods", async () => {
   const usage = tool('usage', { resource: 'pods', namespace: 'shop' });
   const { limits } = await read({ type: 'v1 Pod', small: 100, large: 0 }, usage);
