@@ -47,6 +47,7 @@ describe('a pasted request', () => {
     expect(pasted).toMatchObject({ context: 'shop', usesContextNamespace: true });
   });
 
+  const piped = 'Only the command before | is run: the rest has no effect.';
   const watch = 'Run reads only the first list of a watch. Turn on Watch to follow its changes.';
   const server = expect.stringContaining('The server in this URL has no effect') as string;
   const dropped = 'Only the first command is used, not the one for services -n web.';
@@ -62,7 +63,11 @@ describe('a pasted request', () => {
     ['GET /api/v1/pods?labelselector=a', [expect.stringContaining('"labelselector"') as string]],
     ['kubectl get pods -A -o wide --show-labels', undefined],
     ['k get pods -A -l k=v', undefined],
-    ['k get pods -A | grep web', ['Only the command before | is run: the rest has no effect.']],
+    ['k get pods -A | grep web', [piped]],
+    [
+      'curl https://cluster.test/api/v1/pods?limit=5&labelSelector=app | jq .items',
+      [server, piped],
+    ],
     [
       'kubectl get pods --token=s3cret',
       [expect.stringMatching(/^--token has no effect/) as string],

@@ -156,7 +156,8 @@ describe('a curl command', () => {
   const pods = { ...nothing, resource: 'pods' };
   it.each([
     ["curl -k -H 'Authorization: Bearer abc' 'https://h:6443/api/v1/pods?limit=5'", { limit: '5' }],
-    ['curl -s $APISERVER/api/v1/pods --header "Authorization: Bearer $TOKEN" | jq .', {}],
+    ['curl -s $APISERVER/api/v1/pods --header "Authorization: Bearer $TOKEN"', {}],
+    ["curl -H 'Accept: a | b' -A '|' https://h/api/v1/pods # | jq", {}],
     [
       "curl -sG https://h/api/v1/pods \\\n  --data-urlencode 'labelSelector=app in (a,b)' -d limit=5",
       { labelSelector: 'app in (a,b)', limit: '5' },
@@ -164,6 +165,15 @@ describe('a curl command', () => {
   ])('%s', (text, parts) => {
     expect(request(text)).toEqual({ ...pods, ...parts });
     expect(found(text)).toEqual([]);
+  });
+
+  it.each([
+    'curl -s $APISERVER/api/v1/pods --header "Authorization: Bearer $TOKEN" | jq .',
+    'curl https://h/api/v1/pods \\\n  | jq ".items[] | .kind"',
+    'curl https://h/api/v1/pods | tr -d x',
+  ])('marks the pipe of %s, and reads only the words before it', (text) => {
+    expect(request(text)).toEqual(pods);
+    expect(found(text)).toEqual([['no-effect', '|', expect.stringContaining('before | is run')]]);
   });
 
   it('is rejected when it writes', () => {
