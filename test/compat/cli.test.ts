@@ -383,6 +383,22 @@ describe('run', () => {
     expect(text).toMatchObject({ code: exitCodes.done, stdout: yaml.stdout });
   });
 
+  it.each([
+    ['!canary', exitCodes.usage],
+    ['"!canary"', exitCodes.done],
+  ])('with the labelSelector %s in a YAML query, exits with %i', async (selector, code) => {
+    const query = `resource: pods\nlimit: 1\nlabelSelector: ${selector}\n`;
+    writeFileSync(join(dir, 'negated.etcdlist.yaml'), query);
+    const result = await ask(['run', 'negated.etcdlist.yaml', '-o', 'name']);
+    expect([result.code, lines(result.stdout).length]).toEqual([code, code === 0 ? 1 : 0]);
+  });
+
+  it('runs a kubectl get after time', async () => {
+    const run = (line: string) => ask(['run', '-', '-o', 'name'], line);
+    const { stdout } = await run('kubectl get nodes');
+    expect(await run('time kubectl get nodes')).toMatchObject({ code: exitCodes.done, stdout });
+  });
+
   it('masks Secrets by default', async () => {
     const shown = (await results()).find(({ name }) => name === 'secret')?.list?.items[0];
     const masked = (await lists())[2]?.items[0];

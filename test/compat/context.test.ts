@@ -129,6 +129,23 @@ it('usage RESOURCE measures JSON, and names the largest objects and their owner'
   expect(report).toHaveProperty('largestObjects.0.owner', 'Backup nightly');
 });
 
+it('usage RESOURCE names the largest field, and counts owners and deletions', async () => {
+  const annotations = { 'example.com/dump': 'x'.repeat(20_000) };
+  const held = {
+    ownerReferences: [{ kind: 'Backup', name: 'nightly' }],
+    deletionTimestamp: '2026-01-01T10:00:00Z',
+    finalizers: ['example.com/hold'],
+  };
+  const maps = Array.from({ length: 30 }, (_, i) =>
+    object('v1 ConfigMap', `part-${i}`, undefined, { annotations, ...(i < 4 && held) }),
+  );
+  const { kubeconfig } = await startFakeCluster(maps);
+  const report = jsonOf(await cli.run(['usage', 'cm', '-ojson', `--kubeconfig=${kubeconfig}`]));
+  expectShape(report, { resources: [contract.usageContents] });
+  const contents = { withOwner: 4, withoutOwner: 26, unreadable: 0, beingDeleted: 4 };
+  expect(report).toMatchObject({ resources: [{ contents }] });
+});
+
 it('usage events names the object that most Events are about', async () => {
   const involvedObject = { kind: 'Pod', namespace: 'shop', name: 'web' };
   const events = Array.from({ length: 30 }, (_, i) => ({

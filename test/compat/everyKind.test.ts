@@ -15,8 +15,9 @@ const objects = [
   object('v1 Service', 'web', {}, { labels }),
 ];
 
-async function get(flags: string, override?: Override) {
-  const { kubeconfig } = await startKindsCluster(objects, override);
+async function get(flags: string, override?: Override, stored = objects) {
+  const moreKinds = Array.from({ length: 16 }, (_, i) => `group${i}.example.com/v1 Crate`);
+  const { kubeconfig } = await startKindsCluster(stored, override, moreKinds);
   const args = words(`get /registry/ -l app=web --receipt=json ${flags}`);
   const { code, stdout, stderr } = await cli.run([...args, `--kubeconfig=${kubeconfig}`]);
   return { code, stdout, receipt: recordsOf(stderr)['apiServer'] };
@@ -69,7 +70,32 @@ it.each([
   expect(receipt).toMatchObject({ kinds });
 });
 
+it.each([
+  ['', ''],
+  ['--yes', 'ledger.red.example.com/web\n'],
+])(
+  'with "%s" prints %j, and exits with 1, if only a custom kind is allowed',
+  async (flag, rows) => {
+    const ledger = object('red.example.com/v1 Ledger', 'web', {}, { labels });
+    const refuseOthers: Override = ({ pathname }) =>
+      /\/shop\/(?!ledgers)/.test(pathname) ? refusal(403, 'Forbidden') : undefined;
+    const result = await get(`-n shop -oname ${flag}`, refuseOthers, [ledger]);
+    expect(result).toMatchObject({ code: exitCodes.failed, stdout: rows });
+  },
+);
+
+it('has the kinds that it did not try as a gap, and exits with 1, if the server keeps failing', async () => {
+  const { code, receipt } = await get('-n shop -oname', ({ pathname }) =>
+    pathname.includes('/shop/') ? refusal(500, 'InternalError') : undefined,
+  );
+  expect(code).toBe(exitCodes.failed);
+  expect(receipt).toHaveProperty(
+    'kinds.gaps',
+    expect.arrayContaining([expect.objectContaining({ why: 'notTried' })]),
+  );
+});
+
 it('keeps the reasons for a gap', () => {
-  const released = words('forbidden noAnswer failed throughKubectl wholeSecrets limit');
+  const released = words('forbidden noAnswer failed throughKubectl wholeSecrets limit notTried');
   expect(GAP_REASONS).toEqual(expect.arrayContaining([...released]));
 });

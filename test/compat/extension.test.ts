@@ -35,7 +35,7 @@ import { reservePort } from '#test/network/ports';
 import { figuresOf, figureTexts } from '../../webview/panel/run/pinnedRun';
 import { restoredRun, savedRun } from '../../webview/panel/run/savedRun';
 import { planOfRun } from '../../webview/panel/run/runPlan';
-import { readSaved, savedState } from '../../webview/panel/savedState';
+import { readSaved, savedState, withKeptPin } from '../../webview/panel/savedState';
 import { initialState, reduce } from '../../webview/panel/state';
 import type { PanelState } from '../../webview/panel/panelState';
 import { freshRun, pastRun } from '../../webview/panel/run/run';
@@ -44,7 +44,8 @@ import { connectNextPage } from '../../webview/panel/views/rows/nextPageKey';
 import { planText } from '#test/planText';
 import { programs } from '#test/processes/programs';
 import { waitFor } from '#test/waitFor';
-import { FakeMemory } from '../unit/client/support';
+import { setup as setupBridge } from '../unit/client/panel/setup';
+import { FakeMemory, FakeServer } from '../unit/client/support';
 import * as contract from './contract';
 import laterHistory from './samples/history-1.1.0.json';
 import panelStates from './samples/panelStates.json';
@@ -323,6 +324,42 @@ describe('data stored by a released version', () => {
     const format = sourceFormat(formatOf(SourceId), connections);
     expect(prod?.address).toHaveLength(64);
     expect(format.read(JSON.parse(stored), false)).toEqual(source);
+  });
+
+  it("reads a run's notes, pages and address, and what its failure offers", () => {
+    const entry = {
+      ...laterHistory[0],
+      source: { kind: 'etcd', id: 'prod', address: 'a1' },
+      listId: 'list-1',
+      resource: 'pods',
+      extent: 3,
+      pagesRead: 2,
+      notes: ['A note.'],
+      revisionsNote: 'Of two revisions.',
+      snapshots: [{ at: 5, revision: '9', before: '7' }],
+      failure: {
+        code: 'badRequest',
+        sentence: '',
+        hasUntriedKinds: true,
+        needsEncryptionConfig: true,
+      },
+    };
+    expect(new History(remembered({ 'etcdList.history': [entry] })).entries()).toEqual([entry]);
+  });
+
+  it('reads the objects that filled the watch cache before a run', () => {
+    const [entry] = storage.workspaceState['etcdList.history'];
+    const filled = { ...entry, total: { ...entry!.total, cacheFill: 400 } };
+    expect(new History(remembered({ 'etcdList.history': [filled] })).entries()).toEqual([filled]);
+  });
+
+  it('reads the pin that a closed panel left', async () => {
+    const { ask, common } = await setupBridge(new FakeServer({}));
+    const pin = { run: panelStates['1.9.0'].pinned, isAutomatic: true };
+    await common.memory.update('etcdList.pin', pin);
+    const state = withKeptPin(initialState(), (await ask('ready', null)).keptPin);
+    expect(state.isPinAutomatic).toBe(true);
+    expect(figureTexts(state.pinned!)).toEqual(['4 requests', '16 keys', '2.6 kB']);
   });
 
   it("reads the filter and the sort order of a run's rows", () => {
@@ -751,8 +788,8 @@ describe("the state of the panel's tab", () => {
   });
 
   it('of 1.9.0 restores the last and the pinned run, although it has the time of a rename', () => {
-    const before = panelStates['1.8.0'];
-    expect(savedState(open({ ...before, namedAt: 2000 }))).toEqual(before);
+    const { namedAt: _namedAt, ...before } = panelStates['1.9.0'];
+    expect(savedState(open(panelStates['1.9.0']))).toEqual(before);
   });
 
   it.each([true, false])('of 1.4.0 restores whether Compare made the pin: %s', (isPinAutomatic) => {

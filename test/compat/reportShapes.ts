@@ -30,7 +30,7 @@ export const metrics: Shape = {
     {
       resource: 'string',
       ...each('number|null', 'lists bytesSent seconds rejected initialEvents initialBytes'),
-      ...each('number|null', 'scanned fetched returned etcdRequests stored'),
+      ...each('number|null', 'scanned fetched returned etcdRequests stored openWatches'),
       ...each('boolean', 'standsOut fetchedIsEstimate'),
     },
   ],
@@ -143,6 +143,17 @@ export const usageWithHistory: Shape = {
 
 /** A namespaced resource in it. */
 export const usageByNamespace: Shape = { namespaces: [{ namespace: 'string', ...sizes }] };
+
+/** A resource in it whose objects were read, and have one field that is most of their bytes. */
+export const usageContents: Shape = {
+  contents: {
+    ...each('number', 'withOwner withoutOwner unreadable beingDeleted'),
+    ownerKinds: ['string'],
+    finalizers: ['string'],
+    hasCrd: 'boolean|null',
+    largestField: { field: 'string', share: 'number', managers: 'number|null' },
+  },
+};
 
 /** The `findings` of `usage`, if it has any. */
 export const usageFindings: Shape = [

@@ -100,6 +100,14 @@ describe('--snapshot', () => {
     });
   });
 
+  it.each([
+    [[], { unreadable: 3 }],
+    [[decrypt], { unreadable: 0 }],
+  ])('usage with %j counts the Secrets as %j', async (flags, contents) => {
+    const report = jsonOf(await read('usage', 'secrets', ...flags));
+    expect(report).toMatchObject({ resources: [{ contents }] });
+  });
+
   it('masks decrypted Secrets and their last-applied annotation', async () => {
     const result = await read('get', 'secrets', decrypt);
     expectShape(jsonOf(result), { items: [{ data: { key: 'string' } }] });

@@ -1,24 +1,27 @@
 /**
- * What 1.8.0 stored opens whole after the update. Its own extension, panel and language server wrote
- * the samples, outside VS Code: they listed 12 Pods on the demo's etcd, which was renamed after the
- * first run, and on a fake API server 1.34. The expected figures are those that it showed.
+ * What the last releases stored opens whole after the update. Their own extension, panel and language
+ * server wrote the samples, outside VS Code, from lists on the demo's etcd and on a fake API server.
+ * In 1.8.0, the etcd was renamed after the first run. The expected figures are those that they showed.
  */
 import { describe, expect, it, vi } from 'vitest';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { Secrets } from '#client/connections/secrets';
 import { History } from '#client/panel/history';
 import { readLastQuery } from '#client/panel/lastQuery';
+import { listOfEntry } from '#protocol/queries/panelList';
 import { defaultSettings } from '#protocol/settings';
 import { planText } from '#test/planText';
+import type { PanelState } from '../../../webview/panel/panelState';
 import { figureTexts } from '../../../webview/panel/run/pinnedRun';
 import { pastRun } from '../../../webview/panel/run/run';
 import { readSaved, savedState } from '../../../webview/panel/savedState';
 import { initialState } from '../../../webview/panel/state';
 import panelStates from '../../compat/samples/panelStates.json';
 import stored from '../../compat/samples/storage-1.8.0.json';
+import storedBy190 from '../../compat/samples/storage-1.9.0.json';
 import { FakeMemory } from './support';
 
-const { globalState, workspaceState, secretStorage } = stored;
+const { workspaceState } = stored;
 const etcd = { name: 'guarded', endpoints: ['127.0.0.1:36335'], user: 'reader' };
 const LAST_PLAN = '0 keys · worked out → 6 Pods · 2 pages · 1.0 kB · 30 ms';
 
@@ -29,12 +32,16 @@ function remembered(values: object): FakeMemory {
 }
 
 /** Starts a window with this workspace state, and with the rest of the stored data. */
-function startWindow(memory: FakeMemory): Connections {
+function startWindow(
+  memory: FakeMemory,
+  { globalState, secretStorage }: Record<'globalState' | 'secretStorage', object> = stored,
+  connection = etcd,
+): Connections {
   const everywhere = remembered(globalState);
-  const passwords = new Map(Object.entries(secretStorage));
+  const passwords = new Map<string, string>(Object.entries(secretStorage));
   const get = (key: string) => Promise.resolve(passwords.get(key));
-  const settings = { ...defaultSettings, connections: [etcd] };
-  const { stamp } = globalState['etcdList.foundContexts'];
+  const settings = { ...defaultSettings, connections: [connection] };
+  const { stamp } = stored.globalState['etcdList.foundContexts'];
   return new Connections({
     memory,
     everywhere,
@@ -46,10 +53,18 @@ function startWindow(memory: FakeMemory): Connections {
   } as unknown as ConnectionsSetup);
 }
 
-describe.each([
+function openPanel(saved: unknown, isReloaded = false): PanelState {
+  const api = { getState: () => saved, setState: vi.fn(), postMessage: vi.fn() };
+  const state = initialState(readSaved(api));
+  return isReloaded ? openPanel(JSON.parse(JSON.stringify(savedState(state)))) : state;
+}
+
+const MOMENTS = [
   ['the update', false],
   ['one more reload', true],
-])('what 1.8.0 stored, after %s', (_, isReloaded) => {
+] as const;
+
+describe.each(MOMENTS)('what 1.8.0 stored, after %s', (_, isReloaded) => {
   const memory = remembered(workspaceState);
   if (isReloaded) startWindow(memory);
   const connections = startWindow(memory);
@@ -89,15 +104,50 @@ describe.each([
   });
 
   it("has the panel's last run with its filter and sort, and the pinned run", () => {
-    const open = (state: unknown) =>
-      initialState(readSaved({ getState: () => state, setState: vi.fn(), postMessage: vi.fn() }));
     const before = panelStates['1.8.0'];
-    const updated = open(before);
-    const state = isReloaded ? open(JSON.parse(JSON.stringify(savedState(updated)))) : updated;
+    const state = openPanel(before, isReloaded);
 
     expect(planText(state.run!)).toBe(LAST_PLAN);
     expect(state.view).toEqual(before.run.entry.view);
     expect(figureTexts(state.pinned!)).toEqual(['4 requests', '12 keys', '2.0 kB']);
     expect(savedState(state)).toEqual(before);
+  });
+});
+
+describe.each(MOMENTS)('what 1.9.0 stored, after %s', (_, isReloaded) => {
+  const saved = storedBy190.workspaceState;
+  const source = { kind: 'etcd', id: saved['etcdList.lastSource'].id } as const;
+  const connection = { name: source.id, endpoints: [source.id], user: 'reader' };
+  const memory = remembered(saved);
+  if (isReloaded) startWindow(memory, storedBy190, connection);
+  const connections = startWindow(memory, storedBy190, connection);
+  const lastPlan = '8 keys · 2 streams · 1.3 kB → 8 Pods · 2 pages · 39 ms';
+
+  it('has the connection with its password', async () => {
+    expect(connections.sources()[0]).toMatchObject({ source });
+    expect(await connections.detailsOf(source)).toMatchObject({ password: 'correct horse' });
+  });
+
+  it('has the last query and the history, whose runs keep their connection and their pages', () => {
+    expect(readLastQuery(memory)).toEqual(saved['etcdList.query']);
+
+    const entries = new History(memory, connections).entries();
+    expect(entries).toMatchObject(saved['etcdList.history']);
+    expect(entries.map((entry) => connections.isGone(entry.source!))).not.toContain(true);
+    expect(entries.map((entry) => listOfEntry(entry).extent)).toEqual([2, 'all', 2]);
+    expect(entries.map((entry) => planText(pastRun(entry)))).toEqual([
+      lastPlan,
+      '16 keys · 4 requests · 2.6 kB → 4 Pods · 2 pages · 65 ms',
+      'keys unknown → 4 Pods · 2 pages · 1.3 kB · 26 ms',
+    ]);
+  });
+
+  it("has the panel's last run with its filter and sort, and the pinned run", () => {
+    const before = panelStates['1.9.0'];
+    const state = openPanel(before, isReloaded);
+
+    expect(planText(state.run!)).toBe(lastPlan);
+    expect(state.view).toEqual(before.run.entry.view);
+    expect(figureTexts(state.pinned!)).toEqual(['4 requests', '16 keys', '2.6 kB']);
   });
 });
