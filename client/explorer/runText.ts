@@ -1,5 +1,6 @@
 /** The texts of a run in the Recent view. */
 import { plainText } from '#common/text/escape';
+import { resourceText } from '#common/text/keyPrefix';
 import { timeOfDay } from '#common/text/time';
 import { rowsCostText } from '#protocol/wording/costText';
 import { notCountedText } from '#protocol/costs/listCost';
@@ -75,7 +76,7 @@ export function runTexts(
     labelSelector: query.labelSelector.replaceAll(USUAL_PREFIX, '…/'),
   });
   const marks = [plainText(shortName(connection, names)), ...own].filter(Boolean);
-  const parts = [plainText(query.resource), ...marks, filters].filter(Boolean);
+  const parts = [plainText(resourceText(query)), ...marks, filters].filter(Boolean);
   return {
     label: parts.join(marks.length > 0 ? ' · ' : ' '),
     description: sharesNamespace && query.namespace ? `-n ${plainText(query.namespace)}` : '',

@@ -9,6 +9,12 @@ export const EVERY_KIND = '/registry/';
 export const isEveryKind = ({ resource }: { readonly resource: string }): boolean =>
   resource.trim() === EVERY_KIND;
 
+/** What the panel calls that prefix. */
+export const ALL_KINDS = 'all kinds';
+
+export const resourceText = (query: { readonly resource: string }): string =>
+  isEveryKind(query) ? ALL_KINDS : query.resource;
+
 /** Why kubectl's `all` is refused. Advice follows it. */
 export const ALL_IS_NOT_ALL =
   'kubectl\'s "all" leaves out most kinds, such as ConfigMaps, Secrets and volumes';

@@ -22,7 +22,7 @@ export interface QueryFix {
   readonly text: string;
   /** The whole field selector, if the fix moves something there. */
   readonly fieldSelector?: string;
-  /** The panel runs the query after the fix. */
+  /** The panel shows the problem as an offer, and runs the query after the fix. */
   readonly runs?: boolean;
 }
 

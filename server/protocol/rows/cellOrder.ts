@@ -17,8 +17,10 @@ export const isTimeColumn = (header: string): boolean =>
     header,
   );
 
-/** The value of a duration, of a quantity such as `5Gi`, or of the number that starts `1/2`. */
+/** The value of a duration, of a quantity such as `5Gi`, of an IPv4 address, or of the number that starts `1/2`. */
 function cellValue(text: string, isTime: boolean): number | undefined {
+  const [, ...octets] = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\b/.exec(text) ?? [];
+  if (octets.length > 0) return octets.reduce((sum, octet) => sum * 256 + Number(octet), 0);
   if (!isTime && /^-?\d+(?:\.\d+)?m$/.test(text)) return Number.parseFloat(text) / 1000;
 
   if (/^(?:\d+[ydhms])+$/.test(text)) {

@@ -196,7 +196,7 @@ export function columnOrder(id: string, cell?: number): CompareRows {
 /** What Filter searches. VALUE counts only while it is shown, or a match would give it away. */
 export function searchedText(row: ListRow, withValues: boolean): string {
   const columns = withValues ? [...searchedColumns, valueColumn] : searchedColumns;
-  return [...columns.map(({ copy }) => copy(row)), ...(row.cells ?? [])].join(' ');
+  return [...columns.map(({ copy }) => copy(row)), ...(row.cells ?? []).filter(hasValue)].join(' ');
 }
 
 /** The columns that the user has asked for in another way than by the Columns menu. */
@@ -264,13 +264,13 @@ const MAX_CELL_WIDTH = 260;
 const CHANGED_SHARE = 0.42;
 const least = 44;
 const MIN_NAME_WIDTH = 120;
+/** A narrower row has only the essential columns, unless the user chose others. */
+const NARROW_WIDTH = 480;
 const NARROW_NAMESPACE_WIDTH = 104;
 
 export interface Room {
   /** Pixels for the row. */
   readonly width: number;
-  /** The grid is so narrow that it shows only the essential columns. */
-  readonly isNarrow: boolean;
   /** Pixels that a column's texts take. */
   readonly needs: (column: GridColumn) => number;
 }
@@ -302,16 +302,13 @@ export function layoutColumns(
     return { column, isFixed: own !== undefined, width };
   });
   const ids = shownIds(sized, wanted, choice, room);
-  return spread(
-    sized.filter(({ column }) => ids.has(column.id)),
-    room,
-    room.isNarrow || !choice?.shown,
-  );
+  const shown = sized.filter(({ column }) => ids.has(column.id));
+  return spread(shown, room, !choice?.shown);
 }
 
 function maxWidth({ id }: GridColumn, room: Room): number {
   if (id === changedColumn.id) return Math.floor(room.width * CHANGED_SHARE);
-  if (id === 'namespace' && room.isNarrow) return NARROW_NAMESPACE_WIDTH;
+  if (id === 'namespace' && room.width < NARROW_WIDTH) return NARROW_NAMESPACE_WIDTH;
   return most[id] ?? MAX_CELL_WIDTH;
 }
 
@@ -321,14 +318,14 @@ function shownIds(
   choice: ColumnChoice | undefined,
   room: Room,
 ): ReadonlySet<string> {
-  const always = essentialColumns(wanted, room.width);
-  if (room.isNarrow) return new Set(always);
-
   if (choice?.shown) {
     const chosen = new Set([...choice.shown, ...askedColumns]);
     if (choice.isNamespaceAutomatic && wanted.includes('namespace')) chosen.add('namespace');
     return chosen;
   }
+
+  const always = essentialColumns(wanted, room.width);
+  if (room.width < NARROW_WIDTH) return new Set(always);
 
   let left = room.width;
   const shown = new Set<string>();
@@ -346,42 +343,39 @@ function shownIds(
 
 /**
  * Divides the grid's width among the shown columns. The name shrinks when room is short, then the
- * widest status, message or value, unless the user chose the columns. Free width goes to a value,
- * message or found field, or else to the name, since later rows may have longer names than those
- * measured.
+ * widest status, message or value, unless the user chose the columns. Free width goes to the texts
+ * that are cut, and the rest to a value, a message, or the end of the row.
  */
 function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean): ColumnsLayout {
-  const taken = shown.reduce((sum, each) => sum + each.width, 0);
-  const left = width - taken;
   const flexible = shown.filter(({ isFixed }) => !isFixed);
-  const firstOf = (...ids: string[]): Sized | undefined =>
-    ids.flatMap((id) => flexible.filter(({ column }) => column.id === id))[0];
-  const name = firstOf('name', '=OBJECT');
+  const withIds = (...ids: string[]): Sized[] =>
+    ids.flatMap((id) => flexible.filter(({ column }) => column.id === id));
+  const [name] = withIds('name', '=OBJECT');
+  const [growing] = withIds('value', '=MESSAGE');
   const [widest] = flexible
-    .filter(
-      (each) =>
-        each !== name && (each.column.cell !== undefined || askedColumns.includes(each.column.id)),
-    )
+    .filter((each) => each !== name)
+    .filter(({ column }) => column.cell !== undefined || askedColumns.includes(column.id))
     .sort((a, b) => b.width - a.width);
-  const growing = firstOf('value', '=MESSAGE', 'found-in', 'changed', 'name');
-  const lacking = Math.max(0, -left - (name ? Math.max(0, name.width - MIN_NAME_WIDTH) : 0));
-  const spare = Math.max(0, left - (name ? needs(name.column) - name.width : 0));
-  const widths = shown.map((each) => {
-    const { column, isFixed, width: own } = each;
-    if (isFixed) return own;
-    if (each === widest && mayCut) return Math.max(least, own - lacking);
-    if (column.id === 'labels') return Math.min(own + Math.floor(spare / 2), needs(column));
-    if (each !== name) return own;
-    if (left < 0) return Math.max(Math.min(own, MIN_NAME_WIDTH), own + left);
-    return column.id === 'name' ? Math.min(own + left, Math.max(own, needs(column))) : own;
-  });
-  const tracks = widths.map((each, index) =>
-    shown[index] === growing ? `minmax(${each}px, 1fr)` : `${each}px`,
-  );
-  return {
-    columns: shown.map(({ column }) => column),
-    // An empty last track takes the remaining width.
-    tracks: [...tracks, ...(growing ? [] : ['minmax(0, 1fr)'])].join(' '),
-    width: widths.reduce((sum, each) => sum + each, 0),
+
+  const widths = new Map(shown.map((each) => [each, each.width]));
+  const left = (): number => [...widths.values()].reduce((rest, px) => rest - px, width);
+  const resize = (each: Sized, min: number, max: number): void => {
+    widths.set(each, Math.max(min, Math.min(each.width + left(), max)));
   };
+
+  if (left() > 0) {
+    for (const each of withIds('name', 'found-in', 'changed', 'labels')) {
+      resize(each, each.width, needs(each.column));
+    }
+  } else {
+    if (name) resize(name, Math.min(name.width, MIN_NAME_WIDTH), name.width);
+    if (widest && mayCut) resize(widest, least, widest.width);
+  }
+
+  const tracks = [...widths].map(([each, px]) =>
+    each === growing ? `minmax(${px}px, 1fr)` : `${px}px`,
+  );
+  if (!growing) tracks.push('minmax(0, 1fr)');
+  const columns = shown.map(({ column }) => column);
+  return { columns, tracks: tracks.join(' '), width: width - left() };
 }

@@ -1,4 +1,5 @@
 import { plainText } from '#common/text/escape';
+import { resourceText } from '#common/text/keyPrefix';
 import { readsEarlierState } from '#common/text/laterPages';
 import { FILTERS } from '#common/text/listFilters';
 import { counted } from '#common/text/numbers';
@@ -42,7 +43,7 @@ export function listText(list: ListToRun & ReadQuery, ...traits: string[]): stri
 /** A query on one line: `pods in web -l app=nginx limit 500`. */
 export function queryText(query: ListQuery, hasNewerRows = false): string {
   const parts = [
-    query.resource,
+    resourceText(query),
     query.namespace === '' ? '' : `in ${query.namespace}`,
     ...filterTexts(query),
     query.limit === '' || query.limit === '0' ? '' : `limit ${query.limit}`,
@@ -55,8 +56,8 @@ export function queryText(query: ListQuery, hasNewerRows = false): string {
 
 /** What a query selects, with kubectl's flags: `pods -n web -l app=nginx`. */
 export function selectionText(query: ListQuery): string {
-  const { resource, namespace } = query;
-  const parts = [resource, namespace && `-n ${namespace}`, ...filterTexts(query)];
+  const { namespace } = query;
+  const parts = [resourceText(query), namespace && `-n ${namespace}`, ...filterTexts(query)];
   return plainText(parts.filter((part) => part !== '').join(' '));
 }
 

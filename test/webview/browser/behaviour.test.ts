@@ -780,7 +780,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await tabTo('resource');
     await until(() => panel.host.called('resources').length >= 1);
     await panel.settled();
-    for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await keyboard.press(key);
+    for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'Enter']) await keyboard.press(key);
     expect(await panel.page.locator('#resource').inputValue()).toBe('pods');
     await tabTo('labels');
     expect(await panel.textbox('labels').inputValue()).toBe('app=nginx');

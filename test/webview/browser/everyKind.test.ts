@@ -2,6 +2,7 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launch, noBrowser, openPanel } from '../support/browser';
+import * as data from '../support/data';
 import { FORBIDDEN, serveEveryKind } from '../support/everyKind';
 import { page, servedDone } from '../support/served';
 
@@ -55,6 +56,60 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
 
     await panel.says('5 of 7 kinds were not fully searched');
     expect(panel.host.called('list')[1]).toMatchObject({ triesEveryKind: true });
+  });
+
+  it('offers all kinds for `all`, and keeps that name in the field and in an export', async () => {
+    const panel = await openPanel(browser, { prepare: (host) => serveEveryKind(host, []) });
+    const resource = panel.textbox('resource');
+    await resource.fill('all');
+    const offer = panel.page.getByRole('option', { selected: true });
+    expect(await offer.innerText()).toMatch(/^all kinds[^]*includes Secrets' metadata$/);
+    await resource.press('Enter');
+    expect(await resource.inputValue()).toBe('all kinds');
+    expect(panel.host.called('list')).toEqual([]);
+
+    await panel.textbox('namespace').fill('shop');
+    await panel.run();
+    await panel.says('2 rows');
+    expect(panel.host.called('list')).toMatchObject([{ query: { resource: '/registry/' } }]);
+    expect(await resource.inputValue()).toBe('all kinds');
+    expect(await panel.page.locator('.run-of').textContent()).toMatch(/^all kinds in shop /);
+    await panel.button('Export').click();
+    await panel.page.getByRole('menuitem', { name: /CSV/ }).click();
+    await expect
+      .poll(() => panel.host.called('export'))
+      .toMatchObject([{ suggestedName: 'all-kinds-shop.csv' }]);
+  });
+
+  it("lists all kinds below etcd's own root, and copies no command of kubectl", async () => {
+    const panel = await openPanel(browser, {
+      prepare: (host) => {
+        host.start = data.start(Object.assign(data.connected(), { root: '/kubernetes.io' }));
+      },
+    });
+    const resource = panel.textbox('resource');
+    await resource.fill('al');
+    const offer = panel.page.getByRole('option', { name: /^all kinds/, selected: false });
+    expect(await offer.innerText()).toMatch(/includes Secrets$/);
+    await offer.click();
+    await panel.run();
+    await panel.says('100 rows');
+    expect(panel.host.called('list')).toMatchObject([{ query: { resource: '/kubernetes.io/' } }]);
+    expect(await resource.inputValue()).toBe('all kinds');
+    await panel.button('Copy').click();
+    expect(await panel.page.getByRole('menuitem').allInnerTexts()).toEqual([
+      'As etcdctl',
+      'As etcd-list',
+    ]);
+  });
+
+  it('keeps a typed prefix, which the user may make longer', async () => {
+    const panel = await openPanel(browser);
+    const resource = panel.textbox('resource');
+    await resource.fill('/registry/');
+    await panel.settled();
+    await resource.pressSequentially('pods/');
+    expect(await resource.inputValue()).toBe('/registry/pods/');
   });
 
   it('shows how many kinds are done, also after Stop', async () => {

@@ -15,6 +15,18 @@ const longRun = {
 const isWider = (locator: Locator): Promise<boolean> =>
   locator.evaluate(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth);
 
+function cutPlaceholders(inputs: HTMLInputElement[]): string[] {
+  const context = document.createElement('canvas').getContext('2d')!;
+  const isCut = (input: HTMLInputElement): boolean => {
+    const { fontSize, fontFamily, paddingLeft, paddingRight } = getComputedStyle(input);
+    context.font = `${fontSize} ${fontFamily}`;
+    const room = input.clientWidth - parseFloat(paddingLeft) - parseFloat(paddingRight);
+    return context.measureText(input.placeholder).width > room + 1;
+  };
+
+  return inputs.filter(isCut).map(({ placeholder }) => placeholder);
+}
+
 describe.skipIf(noBrowser)('the layout', () => {
   let browser: Browser;
   let panel: Panel;
@@ -280,6 +292,68 @@ describe.skipIf(noBrowser)('the layout', () => {
   it.each([900, 1500])('does not truncate names at %d', async (width) => {
     await show(width);
     expect(await isCut('name')).toBe(false);
+  });
+
+  it('makes NAME as wide as the widest name of all rows, and no wider', async () => {
+    const names = [...Array<string>(300).fill('i'.repeat(30)), 'm'.repeat(20)];
+    const rows = names.map((name, index) => data.row(index, { name }));
+    const listOnly = async (shown: typeof rows): Promise<number> => {
+      panel.host.list = (_, emit) => {
+        emit({ kind: 'rows', rows: shown });
+        return Promise.resolve(data.done({ total: data.total({ returned: shown.length }) }));
+      };
+      await panel.run();
+      await panel.page.locator('.rows-text', { hasText: `${shown.length} row` }).waitFor();
+      await panel.page.getByRole('grid').press('End');
+      await panel.settled();
+      return await panel.page
+        .locator('.grid-body .cell.name', { hasText: shown.at(-1)!.name })
+        .last()
+        .evaluate((cell) => {
+          const text = document.createRange();
+          text.selectNodeContents(cell);
+          return cell.getBoundingClientRect().right - text.getBoundingClientRect().right;
+        });
+    };
+
+    panel = await openPanel(browser, { width: 1440 });
+    const deleted = data.row(0, { name: 'web-0', isBeingDeleted: true });
+    for (const shown of [rows, rows.slice(0, 2), [deleted]]) {
+      const roomAfterName = await listOnly(shown);
+      expect(roomAfterName).toBeGreaterThanOrEqual(8);
+      expect(roomAfterName).toBeLessThan(30);
+    }
+  });
+
+  it.each(['prod', 'production-europe-west-1-primary'])(
+    'cuts off no placeholder from 1,280 px on, beside the connection %s',
+    async (name) => {
+      panel = await openPanel(browser, {
+        prepare: (host) => {
+          host.start = data.start(data.connected(name));
+        },
+      });
+      await panel.run();
+      await panel.unfold('More');
+      const inputs = panel.page.locator('input[placeholder]:visible');
+      for (const input of await inputs.all()) await input.fill('');
+      expect(await inputs.count()).toBe(9);
+      // The first two are a window of 1,280 px, with and without the side bar.
+      const widths = [922, 1222, ...Array.from({ length: 18 }, (_, step) => 1280 + 20 * step)];
+      for (const width of widths) {
+        await panel.page.setViewportSize({ width, height: 800 });
+        await panel.settled();
+        expect(await inputs.evaluateAll(cutPlaceholders), `at ${width}`).toEqual([]);
+      }
+    },
+  );
+
+  it('lets the user choose columns in a narrow panel', async () => {
+    await show(490);
+    await panel.button('Columns').click();
+    await panel.page.getByRole('menuitemcheckbox', { name: 'IP', exact: true }).click();
+    await panel.page.getByRole('columnheader', { name: 'IP' }).waitFor();
+    expect((await box(panel.button('Columns'))).right).toBeLessThanOrEqual(490);
   });
 
   it("gives secondary buttons the theme's secondary border", async () => {

@@ -91,36 +91,45 @@ describe.skipIf(noBrowser)("a row's links", () => {
     await panel.button('Show ReplicaSets').waitFor();
   });
 
-  it.each(['click', 'key'])('runs a fix that says so, with one %s', async (how) => {
-    const fixes = [{ title: 'List everything', text: '/registry/', runs: true }];
-    const problem = {
-      field: 'resource',
-      severity: 'error',
-      message: 'No.',
-      start: 0,
-      end: 3,
-      fixes,
-    } as const;
-    panel.host.handlers.check = (query) =>
-      Promise.resolve({
-        ...data.check(query),
-        problems: query.resource === 'all' ? [problem] : [],
-      });
-    await panel.textbox('resource').fill('all');
-    await panel.textbox('resource').blur();
-    const button = panel.page.getByRole('button', { name: 'List everything' });
-    if (how === 'click') await button.click();
-    else {
-      await panel.textbox('limit').press('Enter');
-      await panel.page.locator('#resource:focus').waitFor();
+  it.each(['click', 'key'])(
+    'offers a fix that runs as no error, and runs it with one %s',
+    async (how) => {
+      const fixes = [{ title: 'List all kinds', text: 'all kinds', runs: true }];
+      const problem = {
+        field: 'resource',
+        severity: 'error',
+        message: 'No.',
+        start: 0,
+        end: 3,
+        fixes,
+      } as const;
+      panel.host.handlers.check = (query) =>
+        Promise.resolve({
+          ...data.check(query),
+          problems: query.resource === 'all' ? [problem] : [],
+        });
+      await panel.textbox('resource').fill('all');
+      await panel.textbox('resource').blur();
+      const button = panel.page.getByRole('button', { name: 'List all kinds' });
       await button.waitFor();
-      await panel.page.keyboard.press('Control+.');
-    }
+      expect(await panel.page.locator('.problems li').innerText()).toMatch(
+        /^No\.\s+List all kinds/,
+      );
+      expect(await panel.textbox('resource').getAttribute('aria-invalid')).toBeNull();
+      if (how === 'click') await button.click();
+      else {
+        await panel.textbox('limit').press('Enter');
+        await panel.page.locator('#resource:focus').waitFor();
+        await button.waitFor();
+        await panel.page.keyboard.press('Control+.');
+      }
 
-    await expect
-      .poll(() => panel.host.called('list')[1])
-      .toMatchObject({ query: { resource: '/registry/' } });
-  });
+      await expect
+        .poll(() => panel.host.called('list')[1])
+        .toMatchObject({ query: { resource: '/registry/' } });
+      expect(await panel.textbox('resource').inputValue()).toBe('all kinds');
+    },
+  );
 
   it('keeps a long selector and its remark inside the field', async () => {
     await panel.textbox('labels').fill(`app=${'a'.repeat(60)},`.repeat(4) + 'b');

@@ -196,8 +196,7 @@ describe.skipIf(noBrowser)('while the user types', () => {
         };
       });
     await box('resource').focus();
-    await panel.page.keyboard.press('ArrowDown');
-    await panel.page.keyboard.press('ArrowDown');
+    for (let presses = 0; presses < 3; presses++) await panel.page.keyboard.press('ArrowDown');
     await waitFor(() => panel.host.called('resources').length === 1, { timeoutMs: patienceMs });
     answer();
     await panel.page.getByRole('option', { name: /^pods/, selected: true }).waitFor();

@@ -38,17 +38,18 @@ export function toCsv(
   return csvText([...csvColumns, ...more.map(([name]) => name)], values, { keepControls: true });
 }
 
-/** The rows as objects for JSON. A label may be named `__proto__`: `fromEntries` defines it as any other. */
+/** The rows as objects for JSON. `hasKeys` is false for an API server, which does not say where it stores them. */
 function plainRows(
   rows: Iterable<ListRow>,
-  hasKeys: boolean,
-  columns: readonly GridColumn[],
-  hasSizes: boolean,
+  hasKeys = true,
+  columns: readonly GridColumn[] = [],
+  hasSizes = true,
 ): object[] {
   const more = appended(columns);
   return Array.from(rows, (row) => ({
     namespace: row.namespace,
     name: row.name,
+    // A label may be named `__proto__`: `fromEntries` defines it as any other.
     labels: Object.fromEntries(row.labels),
     created: row.created,
     resourceVersion: row.version,
@@ -58,26 +59,13 @@ function plainRows(
   }));
 }
 
-/** Exports rows as a JSON array. `hasKeys` is false for an API server, which does not say where it stores them. */
-export function rowsToJson(
-  rows: Iterable<ListRow>,
-  hasKeys = true,
-  columns: readonly GridColumn[] = [],
-  hasSizes = true,
-): string {
-  return `${JSON.stringify(plainRows(rows, hasKeys, columns, hasSizes), null, 2)}\n`;
-}
+export const rowsToJson = (...table: Parameters<typeof plainRows>): string =>
+  `${JSON.stringify(plainRows(...table), null, 2)}\n`;
 
-export function toNdjson(
-  rows: Iterable<ListRow>,
-  hasKeys = true,
-  columns: readonly GridColumn[] = [],
-  hasSizes = true,
-): string {
-  return plainRows(rows, hasKeys, columns, hasSizes)
+export const toNdjson = (...table: Parameters<typeof plainRows>): string =>
+  plainRows(...table)
     .map((row) => `${JSON.stringify(row)}\n`)
     .join('');
-}
 
 /**
  * The receipt as JSON lines, as the command line prints it: requests, then the totals.
@@ -111,9 +99,10 @@ export function fileName(
   revision: string | null,
   ending: string,
 ): string {
-  const parts = [resource, namespace, revision ? `rv${revision}` : ''].filter(
-    (part) => part !== '',
-  );
-  const stem = parts.join('-').replace(/[^A-Za-z0-9.-]+/g, '_');
+  const parts = [resource, namespace, revision && `rv${revision}`].filter(Boolean);
+  const stem = parts
+    .join('-')
+    .replaceAll(' ', '-')
+    .replace(/[^A-Za-z0-9.-]+/g, '_');
   return `${stem === '' ? 'list' : stem}.${ending}`;
 }

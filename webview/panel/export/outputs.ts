@@ -1,4 +1,5 @@
 /** What leaves the page: copies, files, and texts that open as documents. */
+import { isKeyPrefix, resourceText } from '#common/text/keyPrefix';
 import { findOwnFilter } from '#common/text/listFilters';
 import { lacksKinds } from '#protocol/costs/served';
 import { takeHandle } from '#protocol/messages/handle';
@@ -23,7 +24,7 @@ export function hasCommand(run: Run, which: keyof QueryCommands): boolean {
   const { query, served, source } = run;
   if (which === 'etcdctl') return !served && source?.kind !== 'snapshot';
 
-  const needsOurCommand = findOwnFilter(query) !== undefined || listsEveryKind(run);
+  const needsOurCommand = findOwnFilter(query) !== undefined || isKeyPrefix(query.resource);
   return which === 'etcdList' || which === 'queryFile' || !needsOurCommand;
 }
 
@@ -163,7 +164,7 @@ export class Outputs {
         ),
     };
     const ending = format === 'receipt' ? 'receipt.jsonl' : format;
-    const { resource, namespace } = run.query;
+    const [resource, namespace] = [resourceText(run.query), run.query.namespace];
 
     // Watched rows are newer than their list.
     const revision = watch.rows && format !== 'receipt' ? null : run.total?.resourceVersion;

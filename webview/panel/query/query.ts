@@ -1,4 +1,5 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
+import { EVERY_KIND } from '#common/text/keyPrefix';
 import { appliedFilters, byFilter, FILTERS } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/queries/check';
 import type { Extent } from '#protocol/queries/panelList';
@@ -62,6 +63,12 @@ export const optionNeeds = {
 
 export const lacks = (status: ConnectionStatus, ability: Ability): boolean =>
   status.state === 'connected' && status.cannot[ability] !== undefined;
+
+/** The prefix that lists all kinds of this source. */
+export const allKindsPrefix = (status: ConnectionStatus): string =>
+  status.state === 'connected' && !lacks(status, 'keys')
+    ? `/${status.root}/`.replaceAll(/\/+/g, '/')
+    : EVERY_KIND;
 
 /**
  * How far Run reads. On a context, a selector on every kind of a namespace reads past the default

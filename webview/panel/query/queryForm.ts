@@ -1,4 +1,5 @@
 /** Changes the query in the query bar, and checks it after each change. */
+import { ALL_KINDS } from '#common/text/keyPrefix';
 import type { CheckResult } from '#protocol/queries/check';
 import type { ListQuery } from '#protocol/model';
 import type { PanelClient } from '#protocol/messages/panelRpc';
@@ -6,7 +7,7 @@ import { sameQuery } from '#protocol/queries/sameQuery';
 import { Latest } from '../latest';
 import type { Trail } from '../rows/trail';
 import type { Store } from '../store';
-import { emptyQuery, sameSelection } from './query';
+import { allKindsPrefix, emptyQuery, sameSelection } from './query';
 import { SelectorHelp } from './selectorHelp';
 
 export class QueryForm {
@@ -30,8 +31,10 @@ export class QueryForm {
   }
 
   /** Applies the user's change to the query. */
-  edit(patch: Partial<ListQuery>): void {
-    const { query: before, intended } = this.store.state;
+  edit(typed: Partial<ListQuery>): void {
+    const { query: before, intended, status } = this.store.state;
+    const isAllKinds = typed.resource === ALL_KINDS;
+    const patch = isAllKinds ? { ...typed, resource: allKindsPrefix(status) } : typed;
     const isOtherResource = (patch.resource ?? before.resource) !== before.resource;
     this.set({ ...(isOtherResource && this.trail.clearSelectors()), ...patch });
 

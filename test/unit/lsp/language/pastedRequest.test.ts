@@ -47,6 +47,16 @@ describe('a pasted request', () => {
     expect(pasted).toMatchObject({ context: 'shop', usesContextNamespace: true });
   });
 
+  it.each([
+    ['kubectl get all -n web -l app=all', { resource: 'all', labelSelector: 'app=all' }],
+    ['k get -n web all', { resource: 'all', namespace: 'web' }],
+    ['kubectl get -A all', { resource: 'all', namespace: '' }],
+    ['kubectl get -n all pods', { resource: 'pods', namespace: 'all' }],
+    ['kubectl get allowlists', { resource: 'allowlists' }],
+  ])('takes the resource of %s, so that the panel can offer all kinds', async (text, query) => {
+    expect(await paste(text)).toMatchObject({ query });
+  });
+
   const piped = 'Only the command before | is run: the rest has no effect.';
   const watch = 'Run reads only the first list of a watch. Turn on Watch to follow its changes.';
   const server = expect.stringContaining('The server in this URL has no effect') as string;

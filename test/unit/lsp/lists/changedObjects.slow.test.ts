@@ -18,8 +18,11 @@ function configMap(data: object, manager = '', time?: string): string {
 const level = (value: number, manager?: string) => configMap({ level: String(value) }, manager);
 
 /** Lists the objects, and returns ways to change them. Each returns the object's changes. */
-function startWatch(objects: Record<string, string> = { a: level(0) }) {
-  const changed = new ChangedObjects(query, () => undefined);
+function startWatch(
+  objects: Record<string, string> = { a: level(0) },
+  labelSelector = query.labelSelector,
+) {
+  const changed = new ChangedObjects({ ...query, labelSelector }, () => undefined);
   let latest = 0n;
   const item = (name: string, text: string, modRevision = ++latest) => {
     const kv = { key: utf8(name), value: utf8(text), modRevision };
@@ -84,15 +87,23 @@ it('keeps only the 20 latest texts', () => {
 });
 
 it('compares with an added object, but not with a deleted one', () => {
-  const { send, write } = startWatch({});
-  expect(send('ADDED', 'a', level(0))).toBeUndefined();
-  expect(write('a', level(1))).toEqual(['1× data.level']);
+  const { send, write } = startWatch({}, '');
+  expect(send('ADDED', 'a', level(0))).toEqual(['1× created']);
+  expect(write('a', level(1))).toEqual(['1× data.level', '1× created']);
   expect(send('DELETED', 'a', level(1))).toBeUndefined();
   expect(write('a', level(2))).toEqual(['1× (the state before was not kept)']);
 });
 
 it('says nothing about a value that is no object', () => {
   expect(startWatch().write('a', 'plain')).toBeUndefined();
+  expect(startWatch().send('ADDED', 'b', 'plain')).toBeUndefined();
+});
+
+it('does not claim that an object is new, if it may only be new to the list', () => {
+  const { send, listAgain, changesOf } = startWatch({}, 'app=web');
+  expect(send('ADDED', 'a', level(0))).toEqual(['1× created or began to match']);
+  listAgain(['b', level(0)]);
+  expect(changesOf('b')).toBeUndefined();
 });
 
 describe('a resumed watch', () => {
@@ -106,11 +117,11 @@ describe('a resumed watch', () => {
   });
 
   it('keeps the changes of an object whose namesake is deleted once more', () => {
-    const { send, write } = startWatch();
+    const { send, write } = startWatch({ a: level(0) }, '');
     send('DELETED', 'a', level(0), 5n);
     send('ADDED', 'a', level(1), 6n);
     write('a', level(2), 7n);
-    expect(send('DELETED', 'a', level(0), 5n)).toEqual(['1× data.level']);
+    expect(send('DELETED', 'a', level(0), 5n)).toEqual(['1× data.level', '1× created']);
   });
 
   it('counts every event of an API without revisions', () => {

@@ -28,7 +28,11 @@ it('offers the list for `all`, and marks only what a context refuses', async () 
     (await check(over)).problems.map(({ field }) => field);
 
   expect((await check({ resource: 'all' })).problems).toMatchObject([
-    { fixes: [{ title: 'List everything, including Secrets', text: resource, runs: true }] },
+    {
+      fixes: [
+        { title: "List all kinds, including Secrets' metadata", text: 'all kinds', runs: true },
+      ],
+    },
   ]);
   expect(await check({ resource: ` ${resource}`, namespace: 'shop', limit: '' })).toMatchObject({
     problems: [],

@@ -107,16 +107,16 @@ describe('a list', () => {
     expect(row?.cells).toHaveLength(7);
   });
 
-  it('offers the storage root for `all`, and gives its rows their kind', async () => {
+  it('offers all kinds for `all`, and gives its rows their kind', async () => {
     const asked = query({ resource: 'all', namespace: 'web' });
     const { problems } = await client.request('etcdList/check', asked);
     expect(problems).toMatchObject([
       {
         severity: 'error',
-        fixes: [{ title: 'List everything in web, including Secrets', runs: true }],
+        fixes: [{ title: 'List all kinds in web, including Secrets', runs: true }],
       },
     ]);
-    const resource = problems[0]!.fixes![0]!.text;
+    const resource = '/registry/';
     const params = { listId: 'kinds', follow: false, confirmed: true, cells: true };
     await client.request('etcdList/list', { ...params, query: query({ resource }) });
     expect(rowsOf('kinds').map(({ cells }) => cells)).toContainEqual(['Pod']);

@@ -137,8 +137,8 @@ it('names the first change of an object on any page of the list, and counts it o
 
   const watchChanges = () => changesUntil('ADDED', { query: paged, revision });
   const once = { text: 'metadata.labels.app', count: 1 };
-  expect(await watchChanges()).toMatchObject([once, once]);
-  expect(await watchChanges()).toMatchObject([once, once]);
+  expect(await watchChanges()).toMatchObject([once, once, { text: 'created' }]);
+  expect(await watchChanges()).toMatchObject([once, once, { text: 'created' }]);
 });
 
 it('names a change that only a later run of the query has listed', async () => {

@@ -123,7 +123,7 @@ describe('the order of rows', () => {
     const sizes = ['900', '1k', '1Ki', '500Mi', '1G', '1Gi', '1.5Gi', '20Gi', '1Ti', '<unset>'];
     expect(sorted(sizes.toReversed())).toEqual(sizes);
     expect(sorted(['10/12', '9/12'])).toEqual(['9/12', '10/12']);
-    expect(sorted(['10.0.9.1', '10.0.10.1'])).toEqual(['10.0.10.1', '10.0.9.1']);
+    expect(sorted(['10.0.10.1', '10.0.9.1'])).toEqual(['10.0.9.1', '10.0.10.1']);
   });
 
   it('filters by name, cell or label, ignoring case', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareOf } from '../../../../webview/panel/rows/arrange';
+import { compareOf, matchesFilter } from '../../../../webview/panel/rows/arrange';
 import {
   allColumns,
   columnText,
@@ -7,8 +7,10 @@ import {
   wantedColumns,
   withLeaseColumn,
   withFoundInColumn,
+  withValueColumn,
   type GridColumn,
 } from '#protocol/rows/columns';
+import type { ColumnChoice } from '#protocol/model';
 import { copiedTable } from '../../../../webview/panel/export/tableText';
 import * as data from '../../support/data';
 
@@ -19,11 +21,9 @@ const titles = ({ columns }: ReturnType<typeof layoutColumns>) => columns.map(({
 describe('the columns of a list', () => {
   it('shows the most useful columns that fit, and hides empty ones', () => {
     const wanted = wantedColumns(pods, data.rows(0, 3), false);
-    const at = (width: number, isNarrow = false) =>
-      titles(layoutColumns(pods, wanted, undefined, { width, isNarrow, needs }));
-    expect(at(300, true)).toEqual(['NAMESPACE', 'NAME', 'STATUS']);
+    const at = (width: number) => titles(layoutColumns(pods, wanted, undefined, { width, needs }));
     expect(at(300)).toEqual(['NAMESPACE', 'NAME', 'STATUS']);
-    expect(at(440, true)).toEqual(['NAMESPACE', 'NAME', 'READY', 'STATUS']);
+    expect(at(440)).toEqual(['NAMESPACE', 'NAME', 'READY', 'STATUS']);
     expect(at(620)).toEqual(['NAMESPACE', 'NAME', 'READY', 'STATUS', 'RESTARTS', 'AGE']);
     expect(at(720).slice(4)).toEqual(['RESTARTS', 'NODE', 'AGE']);
     expect(at(820).slice(4)).toEqual(['RESTARTS', 'IP', 'NODE', 'AGE']);
@@ -39,7 +39,7 @@ describe('the columns of a list', () => {
   ])('with a chosen NAME, in one namespace (%s) and with %j, shows %j', (isOne, over, shown) => {
     const wanted = wantedColumns(pods, data.rows(0, 3), isOne);
     const choice = { shown: ['name'], widths: [], ...over };
-    const room = { width: 2000, isNarrow: false, needs };
+    const room = { width: 2000, needs };
     expect(titles(layoutColumns(pods, wanted, choice, room))).toEqual(shown);
   });
 
@@ -47,13 +47,13 @@ describe('the columns of a list', () => {
     const rows = data.rows(0, 3);
     const unscoped = rows.map((row) => ({ ...row, namespace: '' }));
     for (const wanted of [wantedColumns(pods, rows, true), wantedColumns(pods, unscoped, false)]) {
-      const layout = layoutColumns(pods, wanted, undefined, { width: 300, isNarrow: true, needs });
+      const layout = layoutColumns(pods, wanted, undefined, { width: 300, needs });
       expect(titles(layout)).toEqual(['NAME', 'STATUS', 'AGE']);
     }
   });
 
   it('falls back to READY or TYPE in a narrow grid when there is no STATUS', () => {
-    const narrow = { width: 300, isNarrow: true, needs };
+    const narrow = { width: 300, needs };
     const of = (headers: readonly string[]) => {
       const all = allColumns({ resource: 'x', headers });
       return titles(layoutColumns(all, wantedColumns(all, [], true), undefined, narrow));
@@ -67,7 +67,6 @@ describe('the columns of a list', () => {
     const wanted = wantedColumns(pods, data.rows(0, 3), false);
     const room = {
       width: 620,
-      isNarrow: false,
       needs: ({ id }: GridColumn) => (id === '=RESTARTS' ? 250 : 100),
     };
     expect(titles(layoutColumns(pods, wanted, undefined, room))).toEqual([
@@ -81,7 +80,7 @@ describe('the columns of a list', () => {
   it("keeps a search's field in a narrow grid, and beside the user's choice", () => {
     const all = withFoundInColumn(pods);
     const wanted = wantedColumns(all, [data.row(0, { foundIn: 'spec.nodeName' })], false);
-    const room = { width: 440, isNarrow: true, needs };
+    const room = { width: 440, needs };
     expect(titles(layoutColumns(all, wanted, undefined, room))).toEqual([
       'NAMESPACE',
       'NAME',
@@ -91,27 +90,64 @@ describe('the columns of a list', () => {
     expect(titles(layoutColumns(all, wanted, undefined, { ...room, width: 320 }))).not.toContain(
       'NAMESPACE',
     );
-    const chosen = layoutColumns(
-      all,
-      wanted,
-      { shown: ['name'], widths: [] },
-      { ...room, isNarrow: false },
-    );
+    const chosen = layoutColumns(all, wanted, { shown: ['name'], widths: [] }, { ...room });
     expect(titles(chosen)).toEqual(['NAME', 'FOUND IN']);
   });
 
   it('uses the columns and widths that the user chose', () => {
     const choice = { shown: ['name', '=IP'], widths: [{ id: 'name', width: 333 }] };
-    const room = { width: 800, isNarrow: false, needs };
+    const room = { width: 800, needs };
     const layout = layoutColumns(pods, ['name', 'size'], choice, room);
     expect(titles(layout)).toEqual(['NAME', 'IP']);
     expect(layout.tracks).toBe('333px 100px minmax(0, 1fr)');
   });
 
-  it('gives the free width to the name', () => {
-    const room = { width: 800, isNarrow: false, needs };
-    const { tracks } = layoutColumns(pods, ['name', 'labels'], undefined, room);
-    expect(tracks).toBe('minmax(100px, 1fr) 100px');
+  it.each([
+    [800, 100, '100px 100px minmax(0, 1fr)'],
+    [1400, 500, '500px 500px minmax(0, 1fr)'],
+    [800, 500, '500px 300px minmax(0, 1fr)'],
+    [620, 500, '450px 170px minmax(0, 1fr)'],
+  ])('at %d px, gives texts of %d px their room, and the rest to the end', (width, px, tracks) => {
+    const room = { width, needs: () => px };
+    expect(layoutColumns(pods, ['name', 'labels'], undefined, room).tracks).toBe(tracks);
+  });
+
+  it('gives the free width to a value', () => {
+    const all = withValueColumn(allColumns(null));
+    const room = { width: 800, needs };
+    expect(layoutColumns(all, ['name', 'value'], undefined, room).tracks).toBe(
+      '100px minmax(100px, 1fr)',
+    );
+  });
+
+  it('cuts the name and then the status, but only the name among chosen columns', () => {
+    const room = { width: 300, needs: () => 200 };
+    const tracks = (choice?: ColumnChoice) =>
+      layoutColumns(pods, ['name', '=STATUS'], choice, room).tracks;
+    expect(tracks()).toBe('120px 180px minmax(0, 1fr)');
+    expect(tracks({ shown: ['name', '=IP'], widths: [] })).toBe('120px 200px minmax(0, 1fr)');
+  });
+
+  it('sorts IP addresses by their numbers, before other texts', () => {
+    const sorted = [
+      '9.0.0.0/8',
+      '10.0.0.9',
+      '10.0.0.10',
+      '10.0.0.10:80',
+      '10.2.0.1',
+      '10.10.0.1',
+      '<none>',
+    ];
+    const compare = compareOf({ column: '=IP', cell: 0, descending: false });
+    const rows = sorted.toSorted().map((ip) => data.row(0, { cells: [ip] }));
+    expect(rows.toSorted(compare).map(({ cells }) => cells?.[0])).toEqual(sorted);
+  });
+
+  it('filters by no cell that is only <none>', () => {
+    const matches = (cell: string, filter: string) =>
+      matchesFilter(data.row(0, { cells: ['Running', cell] }), filter, false);
+    expect([matches('<none>', 'none'), matches('<none>', '!none')]).toEqual([false, true]);
+    expect([matches('None', 'none'), matches('was <none>', 'none')]).toEqual([true, true]);
   });
 
   it('offers the storage columns except on a context, and hides them at first', () => {

@@ -121,9 +121,9 @@ it('names a gap in either run as the reason not to compare them', async () => {
 });
 
 it.each([
-  [resource, 'done', '_registry_.csv'],
-  [resource, 'stopped', '_registry_.incomplete.csv'],
-  [resource, 'failed', '_registry_.incomplete.csv'],
+  [resource, 'done', 'all-kinds.csv'],
+  [resource, 'stopped', 'all-kinds.incomplete.csv'],
+  [resource, 'failed', 'all-kinds.incomplete.csv'],
   ['pods', 'stopped', 'pods.incomplete.csv'],
   ['pods', 'done', 'pods.csv'],
 ] as const)('exports a list of %s that is %s as %s', async (name, phase, suggestedName) => {
@@ -145,7 +145,7 @@ it('exports KIND but no size, under a name that shows a gap', async () => {
     .toMatchObject([
       {
         text: expect.stringContaining(',,Deployment.apps') as string,
-        suggestedName: '_registry_.incomplete.csv',
+        suggestedName: 'all-kinds.incomplete.csv',
       },
       { text: expect.stringContaining('"size":null,"KIND":"ConfigMap"') as string },
     ]);

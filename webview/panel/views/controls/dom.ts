@@ -1,16 +1,15 @@
 /** Builds the rows of the virtual tables, which Preact does not render. Text only ever becomes text nodes. */
-type Child = Node | string | null | false;
 
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export function h<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   attributes: Attributes = {},
-  ...children: readonly Child[]
+  ...children: readonly (Node | string)[]
 ): HTMLElementTagNameMap[K] {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) setAttribute(element, name, value);
-  for (const child of children) if (child !== null && child !== false) element.append(child);
+  element.append(...children);
   return element;
 }
 
@@ -32,8 +31,4 @@ export function setAttribute(
 /** Sets text only where it changed, so that a selection in it survives. */
 export function setText(element: Element, text: string): void {
   if (element.textContent !== text) element.textContent = text;
-}
-
-export function replaceChildren(element: Element, ...children: readonly Child[]): void {
-  element.replaceChildren(...children.filter((child) => child !== null && child !== false));
 }

@@ -12,8 +12,11 @@ export class TextWidth {
     const { fontSize, fontFamily } = getComputedStyle(this.element);
     context.font = `${isBold ? '600' : '400'} ${fontSize} ${fontFamily}`;
 
-    // Letters differ in width: the longest few texts hold the widest.
-    const longest = texts.toSorted((a, b) => b.length - a.length).slice(0, 4);
-    return Math.ceil(Math.max(0, ...longest.map((text) => context.measureText(text).width)));
+    // Adds up characters, since measuring each of 100,000 names would be slow.
+    const known: Record<string, number> = {};
+    const widthOf = (letter: string): number =>
+      (known[letter] ??= context.measureText(letter).width);
+    const widths = texts.map((text) => Array.from(text, widthOf).reduce((a, b) => a + b, 0));
+    return Math.ceil(widths.reduce((widest, each) => Math.max(widest, each), 0));
   }
 }

@@ -11,17 +11,20 @@ import type { ViewProps } from '../view';
  * Suggests the keys and prefixes below the typed prefix. The result reads the typed level when it is
  * first called, so a closed list reads nothing.
  */
-export function useKeySuggestions({ state, controller }: ViewProps): () => Suggestion[] {
-  const { query, status, resources, connectionNumber } = state;
+export function useKeySuggestions(
+  { state, controller }: ViewProps,
+  typed: string,
+): () => Suggestion[] {
+  const { status, resources, connectionNumber } = state;
   const [found, setFound] = useState<{ id: string; entries: readonly KeyEntry[] }>();
   const asked = useRef('');
-  const text = withoutQuotes(query.resource);
+  const text = withoutQuotes(typed);
   const level = text.slice(0, text.lastIndexOf('/') + 1);
   const id = `${connectionNumber} ${level}`;
 
   // An etcd that stores no Kubernetes resource can only be listed by its keys.
   const isPlainEtcd = resources.length > 0 && !resources.some(({ stored }) => stored);
-  const wantsKeys = isPlainEtcd || level !== '' || isKeyPrefix(query.resource);
+  const wantsKeys = isPlainEtcd || level !== '' || isKeyPrefix(typed);
   return () => {
     if (!wantsKeys || status.state !== 'connected' || lacks(status, 'keys')) return [];
 

@@ -46,6 +46,9 @@ export function fixByKey(
   if (problem && fix) onFix(problem.field, fix);
 }
 
+/** The user has made no mistake, and only has to agree to the list. */
+const isOffer = (fixes: readonly QueryFix[] = []): boolean => fixes.some(({ runs }) => runs);
+
 interface ProblemsProps {
   readonly state: PanelState;
   readonly fields: readonly QueryField[];
@@ -65,7 +68,7 @@ export function Problems({ state: current, fields, isCovered, onFix }: ProblemsP
   const line = ({ field, start, end, severity, message, fixes = [] }: QueryProblem): VNode => {
     const [before, offending, after] = shortExcerpt(state.query[field], start, end);
     return (
-      <li class={severity}>
+      <li class={isOffer(fixes) ? 'offered' : severity}>
         <span class="severity" aria-hidden="true">
           {severity === 'error' ? '✕' : '!'}
         </span>
@@ -120,6 +123,6 @@ export function problemOf(state: PanelState, field: QueryField): FieldProblem {
   const found = problemsOf(state, [field]);
   return {
     text: found.map(({ message }) => message).join(' '),
-    refused: found.some(({ severity }) => severity === 'error'),
+    refused: found.some(({ severity, fixes }) => severity === 'error' && !isOffer(fixes)),
   };
 }

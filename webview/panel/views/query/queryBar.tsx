@@ -1,6 +1,7 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
-import type { VNode } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import type { ComponentProps, VNode } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { ALL_KINDS } from '#common/text/keyPrefix';
 import {
   FIELD_FILTER,
   FILTERS,
@@ -14,7 +15,14 @@ import type { Controller } from '../../controller';
 import type { FocusTarget } from '../../focusTarget';
 import type { FocusStops } from './focus';
 import { canPin, isPinned } from '../../run/pinnedRun';
-import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../../query/query';
+import {
+  allKindsPrefix,
+  emptyQuery,
+  fixEdit,
+  lacks,
+  optionNeeds,
+  setOptions,
+} from '../../query/query';
 import { isRunning } from '../../run/run';
 import { offersCounters } from '../plan/runPlanView';
 import { whyNoRun } from '../../texts';
@@ -74,35 +82,44 @@ export function QueryBar(view: ViewProps): VNode {
   const problems = (...fields: QueryField[]): VNode => (
     <Problems state={state} fields={fields} isCovered={isSuggesting} onFix={fix} />
   );
-  const keySuggestions = useKeySuggestions(view);
-  const nameInput = (
-    field: 'resource' | 'namespace',
-    placeholder: string,
-    shownLabel?: string,
-  ): VNode => (
-    <Combobox
-      label={field}
-      shownLabel={shownLabel}
-      placeholder={placeholder}
-      value={state.query[field]}
-      problem={problemOf(state, field)}
-      isPartial={field === 'resource' && state.resourcesSoFar !== null}
-      suggestions={() =>
-        field === 'resource' ? [...keySuggestions(), ...resourcesOf(state)] : namespacesOf(state)
-      }
-      onInput={(text) => controller.form.edit({ [field]: text })}
-      onEnter={() => void controller.lists.run()}
-      onKeyDown={(event) => fixByKey(event, store.state, ['resource', 'namespace'], fix)}
-      onUse={(entered) => void controller.names.offer(`${field}s`, entered)}
-      onToggle={setSuggesting}
-    />
-  );
+
+  // A typed prefix keeps its text, since the user may go on to a longer one.
+  const typed = useRef('');
+  const isAllKinds = state.query.resource === allKindsPrefix(state.status);
+  const resource =
+    isAllKinds && typed.current !== state.query.resource ? ALL_KINDS : state.query.resource;
+  const keySuggestions = useKeySuggestions(view, resource);
+  const nameInput = (field: 'resource' | 'namespace') => ({
+    label: field,
+    problem: problemOf(state, field),
+    onEnter: () => void controller.lists.run(),
+    onKeyDown: (key: KeyboardEvent) => fixByKey(key, store.state, ['resource', 'namespace'], fix),
+    onUse: (entered: boolean) => void controller.names.offer(`${field}s`, entered),
+    onToggle: setSuggesting,
+  });
   return (
     <section class="query-bar" aria-label="Query">
       <div class="query-row">
         <Connection {...view} />
-        {nameInput('resource', 'pods')}
-        {nameInput('namespace', 'all namespaces', 'in')}
+        <Combobox
+          {...nameInput('resource')}
+          placeholder="pods"
+          value={resource}
+          isPartial={state.resourcesSoFar !== null}
+          suggestions={() => [...keySuggestions(), ...resourcesOf(state)]}
+          onInput={(text) => {
+            typed.current = text;
+            controller.form.edit({ resource: text });
+          }}
+        />
+        <Combobox
+          {...nameInput('namespace')}
+          shownLabel="in"
+          placeholder="all namespaces"
+          value={state.query.namespace}
+          suggestions={() => namespacesOf(state)}
+          onInput={(namespace) => controller.form.edit({ namespace })}
+        />
         <div class="query-run">
           <SelectorInput {...view} {...LABEL_FILTER} onToggle={setSuggesting} />
           {showsFields && <SelectorInput {...view} {...FIELD_FILTER} onToggle={setSuggesting} />}
@@ -148,14 +165,20 @@ export function QueryBar(view: ViewProps): VNode {
   );
 }
 
-const resourcesOf = ({ resources, resourcesSoFar }: PanelState): Suggestion[] =>
-  (resourcesSoFar ?? resources)
+/** All kinds, and then the resources. Empty until they arrive, so that early arrow keys count them too. */
+function resourcesOf({ resources, resourcesSoFar, query, status }: PanelState): Suggestion[] {
+  const named = (resourcesSoFar ?? resources)
     .toSorted((a, b) => Number(b.stored) - Number(a.stored))
     .map(({ name, kind, shortNames = [], stored }) => ({
       value: name,
       aliases: [...shortNames, kind.toLowerCase(), name.replace(/\..*/, '')],
       detail: stored ? `${kind} · stored` : kind,
     }));
+  if (named.length === 0) return [];
+
+  const detail = lacks(status, 'keys') ? "includes Secrets' metadata" : 'includes Secrets';
+  return [{ value: ALL_KINDS, detail, isPreselected: query.resource === 'all' }, ...named];
+}
 
 const namespacesOf = ({ namespaces }: PanelState): Suggestion[] => [
   { value: '', text: 'all namespaces' },
@@ -301,50 +324,44 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
   );
 }
 
+const MenuButton = (props: ComponentProps<'button'>): VNode => (
+  <button type="button" class="menu-button" {...props} />
+);
+
 function RunActions({ state, controller }: ViewProps): VNode {
   const { store, outputs } = controller;
   const { run, detailsOpen, pinned } = state;
+  const toggleDetails = (): void =>
+    store.dispatch({ type: 'details', open: !store.state.detailsOpen });
   const isRunPinned = run !== null && isPinned(run, pinned);
   return (
     <div class="run-actions" hidden={!run || run.failure !== null}>
-      <button
-        type="button"
-        id="details"
-        class="menu-button"
-        aria-expanded={detailsOpen}
-        onClick={() => store.dispatch({ type: 'details', open: !store.state.detailsOpen })}
-      >
+      <MenuButton id="details" aria-expanded={detailsOpen} onClick={toggleDetails}>
         Details
-      </button>
-      <button
-        type="button"
+      </MenuButton>
+      <MenuButton
         id="pin"
-        class="menu-button"
         title="Keep the figures of this run, to compare the next ones with it"
         hidden={!canPin(run)}
         aria-pressed={isRunPinned}
         onClick={() => store.dispatch({ type: 'pin', isOn: !isRunPinned })}
       >
         Pin
-      </button>
-      <button
-        type="button"
-        class="menu-button"
+      </MenuButton>
+      <MenuButton
         title="Append this list to a query file"
         hidden={!canPin(run)}
         onClick={() => void outputs.saveQuery()}
       >
         Save as query
-      </button>
-      <button
-        type="button"
-        class="menu-button"
+      </MenuButton>
+      <MenuButton
         title="Run the list again, and read the API server's /metrics before and after it"
         hidden={!offersCounters(state)}
         onClick={() => void controller.lists.runWithCounters()}
       >
         Run with server counters
-      </button>
+      </MenuButton>
     </div>
   );
 }

@@ -229,6 +229,7 @@ export class Grid {
     if (!isContinued) this.restart(isSame);
     for (const chunk of run.rowChunks.slice(this.chunksTaken)) {
       this.model.append(chunk, this.filter);
+      this.columns.fitNames(chunk);
     }
 
     this.chunksTaken = run.rowChunks.length;
@@ -251,7 +252,7 @@ export class Grid {
     this.arranging += 1;
     this.isArranging = false;
     this.watchedRows = undefined;
-    this.columns.forgetChanges();
+    this.columns.forgetRows();
     this.model.clear();
     this.chunksTaken = 0;
     this.keys.reset();

@@ -23,13 +23,13 @@ import type { PanelState } from '../../panelState';
 
 /** Number of rows measured for the column widths. */
 const sampleSize = 200;
-/** Below this width of the page only the essential columns are shown. */
-const narrowPx = 500;
 /** Padding of a cell, and the arrow that a head has when it sorts. */
 const paddingPx = 18;
 const arrowPx = 14;
 /** The mark before a failing, waiting or unready state. */
 const markPx = 16;
+/** The badge before the name of an object that is being deleted. */
+const deletingPx = 64;
 
 const ONE_OBJECT = /^involvedObject\.kind=[^,]+,involvedObject\.name=/;
 
@@ -48,7 +48,9 @@ export class GridColumns {
   private watched: readonly ListRow[] = [];
   /** A watch has reported a change of these rows. */
   private hasChanges = false;
-  private needs: ReadonlyMap<string, number> = new Map();
+  /** Of all rows, since a name after the sample may be the longest. */
+  private nameWidth = 0;
+  private readonly needs = new Map<string, number>();
   private choices: PanelState['columnChoices'] = {};
   /** While an edge is dragged. */
   private dragged: ColumnChoice | undefined;
@@ -74,7 +76,7 @@ export class GridColumns {
     this.run = run;
     this.sample = sample;
     this.choices = choices;
-    this.needs = new Map();
+    this.needs.clear();
     this.layOut();
   }
 
@@ -83,17 +85,25 @@ export class GridColumns {
     const rows = changed.slice(0, sampleSize);
     if (this.sample.length === 0) this.sample = this.watched = rows;
     this.hasChanges ||= changed.some(({ changes }) => changes !== undefined);
-    const needs = withChangedColumn(this.all).map((column): [string, number] => {
-      return [column.id, Math.max(this.needOf(column), this.cellsWidth(column, rows) + paddingPx)];
-    });
-    this.needs = new Map(needs);
+    for (const column of withChangedColumn(this.all)) {
+      const need = this.cellsWidth(column, rows) + paddingPx;
+      this.needs.set(column.id, Math.max(this.needOf(column), need));
+    }
+
+    this.fitNames(changed);
+  }
+
+  /** Widens NAME for further rows of the list. */
+  fitNames(rows: readonly ListRow[]): void {
+    const badge = rows.some((row) => row.isBeingDeleted) ? deletingPx : 0;
+    const width = this.textWidth.of(rows.map(({ name }) => name)) + badge + paddingPx;
+    this.nameWidth = Math.max(this.nameWidth, width);
     this.layOut();
   }
 
-  /** Drops the column of a watch's changes, when a new list replaces its rows. */
-  forgetChanges(): void {
-    if (!this.hasChanges) return;
-
+  /** Forgets the longest name and a watch's changes, when a new list replaces the rows. */
+  forgetRows(): void {
+    this.nameWidth = 0;
     this.hasChanges = false;
     this.layOut();
   }
@@ -193,11 +203,7 @@ export class GridColumns {
     const listed = run?.query.contains ? withFoundInColumn(watched) : watched;
     const all = this.showsValues ? withValueColumn(listed) : listed;
     const wanted = wantedColumns(all, sample, (run?.query.namespace ?? '') !== '');
-    const room = {
-      width,
-      isNarrow: isNarrow(),
-      needs: (column: GridColumn) => this.needOf(column),
-    };
+    const room = { width, needs: (column: GridColumn) => this.needOf(column) };
 
     // The Events of one object would all repeat its name.
     const isOneObject = !choice?.shown && ONE_OBJECT.test(run?.query.fieldSelector ?? '');
@@ -222,13 +228,14 @@ export class GridColumns {
   }
 
   private needOf(column: GridColumn): number {
-    const known = this.needs.get(column.id);
-    if (known !== undefined) return known;
+    const need = this.needs.get(column.id) ?? this.measure(column);
+    this.needs.set(column.id, need);
+    return column.id === 'name' ? Math.max(need, this.nameWidth) : need;
+  }
 
+  private measure(column: GridColumn): number {
     const head = this.textWidth.of([column.title], true) + arrowPx;
-    const need = Math.max(head, this.cellsWidth(column, this.sample)) + paddingPx;
-    this.needs = new Map([...this.needs, [column.id, need]]);
-    return need;
+    return Math.max(head, this.cellsWidth(column, this.sample)) + paddingPx;
   }
 
   private cellsWidth(column: GridColumn, rows: readonly ListRow[]): number {
@@ -241,8 +248,6 @@ export class GridColumns {
 
 const isSameList = (a: ListColumns | null, b: ListColumns | null): boolean =>
   a?.resource === b?.resource && a?.headers.join('\n') === b?.headers.join('\n');
-
-const isNarrow = (): boolean => document.documentElement.clientWidth < narrowPx;
 
 /** The run's first rows, by which the columns are chosen and sized. There may be few while a list begins. */
 function sampleOf(run: Run | null): readonly ListRow[] {

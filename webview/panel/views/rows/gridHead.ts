@@ -1,7 +1,7 @@
 /** The grid's head: one tab stop, arrows between its columns, Enter sorts. */
 import type { GridSort } from '#protocol/model';
 import { columnClass, type GridColumn } from '#protocol/rows/columns';
-import { h, replaceChildren, setAttribute } from '../controls/dom';
+import { h, setAttribute } from '../controls/dom';
 
 export interface GridHeadActions {
   readonly sort: (column: GridColumn) => void;
@@ -33,7 +33,7 @@ export class GridHead {
   setColumns(columns: readonly GridColumn[]): void {
     const held = this.cells.find(({ button }) => button === document.activeElement);
     this.cells = columns.map((column) => this.cellOf(column));
-    replaceChildren(this.row, ...this.cells.map(({ element }) => element));
+    this.row.replaceChildren(...this.cells.map(({ element }) => element));
     const again = this.cells.find(({ column }) => column.id === held?.column.id);
     this.stopAt(again ?? this.cells[0]);
     if (held) (again ?? this.cells[0])?.button.focus();
@@ -58,39 +58,27 @@ export class GridHead {
     );
     button.addEventListener('click', () => this.actions.sort(column));
     const edge = h('div', { class: 'head-edge', 'aria-hidden': 'true' });
-    const element = h(
-      'div',
-      {
-        role: 'columnheader',
-        class: columnClass(column),
-        'data-column': id,
-        'aria-sort': 'none',
-      },
-      button,
-      edge,
-    );
+    const attributes = { role: 'columnheader', class: columnClass(column), 'data-column': id };
+    const element = h('div', attributes, button, edge);
     this.listenAt(edge, element, column);
     return { column, element, button };
   }
 
   /** Dragging the edge sets the width; a double click gives the column what its texts need. */
   private listenAt(edge: HTMLElement, element: HTMLElement, column: GridColumn): void {
-    const widthAt = ({ clientX }: PointerEvent): number =>
-      Math.max(leastWidth, Math.round(clientX - element.getBoundingClientRect().left));
+    const drag = ({ pointerId, clientX, type }: PointerEvent): void => {
+      if (!edge.hasPointerCapture(pointerId)) return;
+
+      const width = Math.round(clientX - element.getBoundingClientRect().left);
+      this.actions.resize(column, Math.max(leastWidth, width), type === 'pointerup');
+    };
+
     edge.addEventListener('pointerdown', (event) => {
       event.preventDefault();
       edge.setPointerCapture(event.pointerId);
     });
-    edge.addEventListener('pointermove', (event) => {
-      if (edge.hasPointerCapture(event.pointerId)) {
-        this.actions.resize(column, widthAt(event), false);
-      }
-    });
-    edge.addEventListener('pointerup', (event) => {
-      if (edge.hasPointerCapture(event.pointerId)) {
-        this.actions.resize(column, widthAt(event), true);
-      }
-    });
+    edge.addEventListener('pointermove', drag);
+    edge.addEventListener('pointerup', drag);
     edge.addEventListener('dblclick', () => this.actions.resize(column, null, true));
   }
 
@@ -106,12 +94,8 @@ export class GridHead {
     event.preventDefault();
     event.stopPropagation();
     if (event.shiftKey) {
-      const { width } = cell.element.getBoundingClientRect();
-      this.actions.resize(
-        cell.column,
-        Math.max(leastWidth, Math.round(width) + step * keyStep),
-        true,
-      );
+      const width = Math.round(cell.element.getBoundingClientRect().width) + step * keyStep;
+      this.actions.resize(cell.column, Math.max(leastWidth, width), true);
       return;
     }
 

@@ -1,6 +1,5 @@
 /** The context menu of the selected rows. */
 import { cellText } from '#common/text/escape';
-import { isKeyPrefix } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/messages/links';
 import type { ListColumns, ListQuery, ListRow } from '#protocol/model';
@@ -21,18 +20,13 @@ export function rowMenuEntries(
 ): readonly MenuEntry[] {
   const [row] = rows;
   const names = rows.map(({ name }) => name).join('\n');
+  const some = (noun: string): string => (rows.length > 1 ? counted(rows.length, noun) : noun);
   const copies: readonly MenuEntry[] = [
     {
-      text: rows.length > 1 ? `Copy ${counted(rows.length, 'name')}` : 'Copy name',
+      text: `Copy ${some('name')}`,
       act: () => controller.outputs.copy(names, rows.length > 1 ? 'names' : 'name'),
     },
-    {
-      text:
-        rows.length > 1
-          ? `Copy ${counted(rows.length, 'row')} with headers`
-          : 'Copy row with headers',
-      act: copyTable,
-    },
+    { text: `Copy ${some('row')} with headers`, act: copyTable },
   ];
   if (!row || rows.length > 1) return copies;
 
@@ -102,7 +96,7 @@ function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
 function commandsFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
   const { run } = controller.store.state;
   if (!run || !hasCommand(run, 'kubectl')) return [];
-  if (!run.served && (isKeyPrefix(run.query.resource) || row.created === '')) return [];
+  if (!run.served && row.created === '') return [];
 
   const query: ListQuery = {
     ...emptyQuery,
