@@ -38,6 +38,11 @@ const DEMO_LIST: ListQuery = {
   labelSelector: 'app=nginx',
 };
 
+const DEMO_COST = {
+  query: DEMO_LIST,
+  counts: { keys: '20000', matchRate: '1%', objectSize: '2KiB' },
+};
+
 export class Explorer {
   private readonly tree: ConnectionTree;
   private readonly subscriptions: readonly { dispose(): unknown }[];
@@ -84,7 +89,7 @@ export class Explorer {
       },
       [commands.listManifest]: () => this.listManifest(),
       [commands.explainStored]: (node: unknown) => {
-        const given = node === undefined ? { query: DEMO_LIST } : explanationOf(row(node));
+        const given = node === undefined ? DEMO_COST : explanationOf(row(node));
         this.setup.panel.explainQuery(given);
       },
       [commands.copyStoredAsKubectl]: async (node: unknown) => {

@@ -95,7 +95,7 @@ export class QueryRunner {
     if (job === undefined) return;
 
     const { file } = job;
-    const title = `${file.queries.length} queries`;
+    const title = decodeURIComponent(file.uri).replace(/^.*[/:]/, '');
     await this.onSheet({ ...job, isWholeFile: true }, title, async (sheet) => {
       const outcomes = new Map<number, ContinuedOutcome>();
       for (const index of file.queries.keys()) {

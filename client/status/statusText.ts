@@ -275,7 +275,7 @@ const SERVER_ANSWERS = {
   supported: 'is in use',
   notSupported: 'is not supported',
   unknown: 'support is unknown',
-  gateOff: 'is off',
+  gateOff: 'is not in use',
 } as const;
 
 /** Says whether etcd has RangeStream. Omits a reason that the list of members already shows. */

@@ -64,7 +64,7 @@ const FIRST_STEPS: Steps = {
   },
   stream: {
     title: 'Stream a list with RangeStream',
-    text: 'etcd 3.7 can send a large list in small chunks instead of one reply. The status bar shows whether your etcd supports it.',
+    text: 'etcd 3.7 can send a large list in small chunks instead of one reply. The status bar shows whether your etcd supports it. The button switches from your cluster to the demo.',
     buttons: [commandLink('List the nginx Pods without a limit', 'runDemoList', 'stream')],
     altText: 'The same keys as one large reply, and as a stream of small chunks',
     completionEvents: ['onStepSelected'],
@@ -74,7 +74,7 @@ const FIRST_STEPS: Steps = {
 const DIAGNOSIS_STEPS: Steps = {
   cost: {
     title: 'Read the cost',
-    text: 'Find out who answers the list of nginx Pods in a real cluster, and what it costs there.',
+    text: 'Find out who answers the list of nginx Pods in a real cluster of 20,000 Pods, and what it costs there.',
     buttons: [commandLink('Explain the list', 'explainStored')],
     altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
     completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],

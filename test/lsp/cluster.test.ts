@@ -626,6 +626,13 @@ describe('"Check selectors in cluster"', () => {
     const { client } = await editor(SHOP, { failures: { services: 403, deployments: 403 } });
     const { failure } = await refusalOf(client.request('etcdList/checkCluster', all));
     expect(failure.sentence).toContain('you may not list them: deployments.apps, services');
+    expect(failure.sentence).toMatch(/\. Run the check again, and type a namespace\.$/);
+  });
+
+  it('does not ask for a namespace if one was typed', async () => {
+    const { client } = await editor(SHOP, { failures: { services: 403, deployments: 403 } });
+    const request = client.request('etcdList/checkCluster', { ...all, namespace: 'shop' });
+    expect((await refusalOf(request)).failure.sentence).toMatch(/^nothing could.*\(in shop\)\.$/i);
   });
 });
 

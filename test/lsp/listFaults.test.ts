@@ -225,9 +225,7 @@ describe.skipIf(etcdMissing('3.7'))('a list on an etcd that fails', () => {
       code: 'expiredWithContinue',
       status: 410,
       upstream: expect.stringContaining('continue parameter is too old') as string,
-      sentence: expect.stringMatching(
-        / Run the list again, or continue at the latest revision, which may miss changes to the earlier pages\.$/,
-      ) as string,
+      sentence: expect.stringMatching(/ Run the list again from its first page\.$/) as string,
     });
     expect(rowsOf(client)).toHaveLength(10);
     const rest = await list(

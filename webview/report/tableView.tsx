@@ -225,11 +225,6 @@ export function TableView<Item>(props: TableProps<Item>): VNode | null {
         </thead>
         <tbody ref={body}>{lines.map(lineView)}</tbody>
       </table>
-      {lines.some(({ row }) => row.cells.some(({ certainty }) => certainty === 'estimated')) && (
-        <p class="muted key">
-          <i>Figures in italics</i> are estimates.
-        </p>
-      )}
       {more > 0 && <p class="muted">{counted(more, 'more row')} not shown</p>}
     </div>
   );

@@ -52,7 +52,7 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
   expiredWithContinue: {
     code: 'expiredWithContinue',
     text: (_message, _remedies, { cause }) =>
-      `the continue token has expired (410 Gone): ${cause instanceof EtcdError ? 'etcd' : 'the cluster'} compacted its revision. Run the list again, or continue at the latest revision, which may miss changes to the earlier pages`,
+      `the continue token has expired (410 Gone): ${cause instanceof EtcdError ? 'etcd' : 'the cluster'} compacted its revision. Run the list again from its first page`,
   },
   tooLargeResourceVersion: {
     code: 'tooLargeResourceVersion',

@@ -41,7 +41,13 @@ export function registerCheckCluster(
       const files = appliedFiles(new ObjectIndex(), subject);
       const check = await checkCluster(reader, files, subject, mayReadAll);
       if (check.kind === 'tooLarge') return { toRead: check.toRead };
-      if (check.kind !== 'checked') throw badRequest(`${check.lines.join('. ')}.`);
+
+      if (check.kind !== 'checked') {
+        // Only on a context does the command ask for a namespace.
+        const mayBeTenant = namespace === '' && connection.id.kind === 'context';
+        const hint = mayBeTenant ? ' Run the check again, and type a namespace.' : '';
+        throw badRequest(`${check.lines.join('. ')}.${hint}`);
+      }
 
       const { view, entries } = check;
       const severities = settings.current['diagnostics.severity'];

@@ -10,7 +10,7 @@ export interface EntryTexts {
   readonly start: string;
   /** Such as `21 s`, or `21 s+` if it goes on at the end of the log. */
   readonly length: string;
-  /** Any effect, and then the cause. That ends like `also at 10:15:00` if it came back. */
+  /** Any effect, and then the cause. The last ends like `also at 10:15:00` if it came back. */
   readonly texts: readonly string[];
 }
 
@@ -19,9 +19,9 @@ export function entryTexts(
   { effect, cause, kind, since, until, count, times, isOngoing }: AuditEpisode,
   { from, to }: AuditReport,
 ): EntryTexts {
-  const textsWith = (again = ''): string[] => [effect, cause + again].filter((text) => text !== '');
-  if (kind === 'habit') return { start: 'throughout', length: '', texts: textsWith() };
-  if (since === null || until === null) return { start: '', length: '', texts: textsWith() };
+  const texts = [effect, cause].filter((text) => text !== '');
+  if (kind === 'habit') return { start: 'throughout', length: '', texts };
+  if (since === null || until === null) return { start: '', length: '', texts };
 
   const others = times.filter((time) => time.until < since || time.since > until);
   const hasDays = utcDay(from ?? 0) !== utcDay(to ?? 0);
@@ -29,15 +29,14 @@ export function entryTexts(
     (hasDays ? `${utcDay(at).slice(5)} ` : '') + utcClock(at);
   const start = timeText(since);
   const length = lengthText(until - since);
-  if (others.length === 0) {
-    return { start, length: isOngoing ? `${length}+` : length, texts: textsWith() };
-  }
+  if (others.length === 0) return { start, length: isOngoing ? `${length}+` : length, texts };
 
   const listed = others.slice(-MAX_OTHER_TIMES).map((time) => timeText(time.since));
   const listsAll = listed.length === others.length;
   const lead = listsAll ? 'also' : `${counted(count - 1, 'more time')}, last`;
   const ongoing = isOngoing ? ', ongoing' : '';
-  return { start, length, texts: textsWith(`; ${lead} at ${listed.join(', ')}${ongoing}`) };
+  const ending = [texts.pop(), `${lead} at ${listed.join(', ')}${ongoing}`].filter(Boolean);
+  return { start, length, texts: [...texts, ending.join('; ')] };
 }
 
 /** A duration as one rounded figure, to keep its column narrow. */

@@ -11,6 +11,7 @@ import type { PanelClient } from '#protocol/messages/panelRpc';
 import { Latest } from '../latest';
 import { isElsewhere, isRunning } from '../run/run';
 import type { Store } from '../store';
+import { requestOfToken } from './continuedQuery';
 import { shownIndex, type CheckedToken, type RunTokenAnswer, type TokenForm } from './tokenState';
 import type { PanelState } from '../panelState';
 
@@ -104,7 +105,8 @@ export class TokenInspector {
   }
 
   edit(fields: TokenForm): void {
-    this.store.dispatch({ type: 'tokenEdited', fields });
+    const request = requestOfToken(this.store.state) ?? null;
+    this.store.dispatch({ type: 'tokenEdited', fields, request });
     this.questions.request(fields);
   }
 

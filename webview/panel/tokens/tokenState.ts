@@ -46,7 +46,7 @@ export type TokenMessage =
   | { readonly type: 'tokenStep'; readonly step: TokenStep }
   | { readonly type: 'runToken'; readonly answer: RunTokenAnswer | null }
   | { readonly type: 'tokenText'; readonly text: string; readonly origin: TokenOrigin | null }
-  | { readonly type: 'tokenEdited'; readonly fields: TokenForm }
+  | { readonly type: 'tokenEdited'; readonly fields: TokenForm; readonly request: ListQuery | null }
   | { readonly type: 'tokenFacts'; readonly facts: CheckedToken }
   | { readonly type: 'tokenFailed'; readonly failure: Failure };
 
@@ -85,7 +85,7 @@ export function reduceToken(token: TokenState, message: TokenMessage): TokenStat
         failure: null,
       };
     case 'tokenEdited':
-      return { ...token, edited: message.fields };
+      return { ...token, edited: message.fields, request: message.request };
     case 'tokenFacts':
       return withFacts(token, message.facts);
     case 'tokenFailed':

@@ -33,7 +33,7 @@ export type TokenOnEtcd =
   | { readonly kind: 'future'; readonly error: Error; readonly testedOn?: string };
 
 const UNCONFIRMED_REASONS = {
-  noLastKey: 'Only the revision was checked: the token names no object.',
+  noLastKey: 'Only the revision was checked, not the start key.',
   noNamespace: 'Only the revision was checked: the token does not name its namespace or resource.',
   denied: 'Only the revision was checked: this user may not read all resources.',
 } as const;

@@ -22,6 +22,7 @@ const pods = { resource: 'pods', namespace: '' };
 function setup(status: ConnectionStatus) {
   const handles: unknown[] = [];
   const showPast = vi.fn();
+  const explainQuery = vi.fn();
   const explorer = new Explorer({
     lsp: { clientLists: new Emitter() },
     status: { status, trusted: true },
@@ -29,10 +30,16 @@ function setup(status: ConnectionStatus) {
       ensureOpen: () => Promise.resolve(demo),
       isGone: ({ id }: SourceId) => id === 'gone',
     },
-    panel: { runQuery: ({ handle }: GivenQuery) => handles.push(handle), showPast },
+    panel: { runQuery: ({ handle }: GivenQuery) => handles.push(handle), showPast, explainQuery },
   } as never);
-  return { explorer, handles, showPast };
+  return { explorer, handles, showPast, explainQuery };
 }
+
+it("explains the walkthrough's list with counts, so that it has figures", () => {
+  const { explorer, explainQuery } = setup(connected);
+  explorer.handlers()[commands.explainStored](undefined);
+  expect(explainQuery.mock.calls).toMatchObject([[{ counts: { keys: '20000' } }]]);
+});
 
 it('lists on the open connection', async () => {
   const { explorer, handles } = setup(connected);

@@ -425,7 +425,7 @@ describe('all queries of a file', () => {
       '### Query 3 · pods -l app=nginx limit 100 · prod',
       '### Query 4 · nodes -l app=nginx limit 100 · prod',
     ]);
-    expect(progress.mock.calls[0]?.[0]).toBe('4 queries');
+    expect(progress.mock.calls[0]?.[0]).toBe('q.etcdlist');
   });
 
   it('send no token to a different connection', async () => {

@@ -84,7 +84,7 @@ describe('statusView', () => {
     expect(menu.map(({ command }) => command)).not.toContain(names.commands.toggleRangeStream);
   });
 
-  it('tells a screen reader why RangeStream is off on an API server', () => {
+  it('tells a screen reader why an API server does not use RangeStream', () => {
     const { text, label } = view({
       ...connected,
       source: { kind: 'context', id: 'prod' },
@@ -92,7 +92,7 @@ describe('statusView', () => {
       rangeStreamEvidence: 'Its feature gate is off.',
     });
     expect(text).toBe('prod · no RangeStream');
-    expect(label).toBe('prod: RangeStream is off. Its feature gate is off.');
+    expect(label).toBe('prod: RangeStream is not in use. Its feature gate is off.');
     expect(answered({ answer: 'gateOff' }).label).toContain('turned off in this extension');
   });
 

@@ -140,7 +140,7 @@ it('names each of two clients that lack a permission at the same time', async ()
 it('keeps the times of two incidents that have 40 calm seconds between them', async () => {
   const report = await reportOn(...cluster(during(3000, INCIDENT, { from: 400, to: 430 })));
   expect(startsOf(report)).toEqual([[300, 400]]);
-  expect(entryLines(report, false)[1]).toMatch(/^✕ 10:05:00 .* also at 10:06:40$/);
+  expect(entryLines(report, false)[1]).toMatch(/^✕ 10:05:00 .*\w; also at 10:06:40$/);
 });
 
 describe('ordinary work', () => {

@@ -57,7 +57,7 @@ it('reads below the root at the latest revision for a token without one', async 
   const token = { start: 'web/a\0', resourceVersion: -1n };
   const result = await checkTokenOnEtcd(lookup(range), token, anywhere);
   expect(asked).toMatchObject([{ key: utf8('/registry/web/a\0'), revision: 0n }]);
-  expect(describeTokenOnEtcd(result, 'prod').detail).toContain('the token names no object');
+  expect(describeTokenOnEtcd(result, 'prod').detail).toContain('not the start key');
 });
 
 it.each([
