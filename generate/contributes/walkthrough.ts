@@ -74,7 +74,7 @@ const FIRST_STEPS: Steps = {
 const DIAGNOSIS_STEPS: Steps = {
   cost: {
     title: 'Read the cost',
-    text: 'Find out who answers the list of nginx Pods in a real cluster of 20,000 Pods, and what it costs there.',
+    text: 'Find out who answers the list of nginx Pods in an example cluster of 20,000 Pods, and what it costs there.',
     buttons: [commandLink('Explain the list', 'explainStored')],
     altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
     completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],

@@ -101,7 +101,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     const panel = await ListPanel.find(code);
     await panel.frame
       .getByRole('tabpanel', { name: 'Explain' })
-      .getByText(/scan 20,000 Pods in its watch cache/)
+      .getByText('0 or 12,700 keys')
       .first()
       .waitFor();
     // The panel has covered the walkthrough.

@@ -68,11 +68,11 @@ describe.skipIf(etcdMissing('3.7'))('results', () => {
       await panel.frame.getByText(text).first().waitFor();
     };
 
-    it('counts the matches among few keys', async () => {
+    it('says why the requests grow among few keys', async () => {
       const panel = await ListPanel.open(workbench());
       await panel.connect('shop');
       await panel.run({ resource: 'pods', labels: 'app=probe', limit: '1' });
-      await says(panel, '1 of 8 evaluated keys matches');
+      await says(panel, 'so requests double in size to find 1 match.');
     });
 
     it('warns of the pipe of a pasted command', async () => {
@@ -144,7 +144,7 @@ describe.skipIf(etcdMissing('3.7'))('results', () => {
       await panel.run({ resource: 'secrets', namespace: '', labels: '!old', limit: '100' });
       await panel.planSays(/^no result/);
       await panel.button(ask).waitFor();
-      expect(await panel.frame.getByText('none match').count()).toBe(0);
+      expect(await panel.frame.getByText(/keys? matched/).count()).toBe(0);
       await panel.follow('Skip unreadable objects');
       await panel.planSays(/^unknown/);
       await says(panel, 'Matches are unknown: 3 objects could not be read');

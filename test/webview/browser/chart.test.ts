@@ -84,7 +84,7 @@ describe.skipIf(noBrowser)('above the rows', () => {
     };
     await panel.textbox('labels').fill('app=web');
     await panel.run();
-    await panel.says('etcd cannot filter by label, and 4 of 40 evaluated keys match.');
+    await panel.says('etcd cannot filter by label, and 4 of 40 keys matched.');
     await panel.settled();
     expect(await panel.page.locator('.chart-box .strip').count()).toBe(strips);
   });

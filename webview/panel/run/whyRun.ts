@@ -56,17 +56,11 @@ export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   const cause = `etcd cannot filter by ${filterName(run)}`;
   const limit = Number(run.query.limit);
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
-  if (largest <= limit) return `${cause}, and ${matchesText(matched, evaluated)}.`;
+  const share = `${thousands(matched)} of ${counted(evaluated, 'key')}`;
+  if (largest <= limit) return `${cause}, and ${share} matched.`;
 
   const growth = largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double in size';
   return `${cause}, so requests ${growth} to find ${counted(limit, 'match', 'matches')}.`;
-}
-
-/** Such as `1 % of keys match` or `1 of 8 evaluated keys matches`. */
-function matchesText(matched: number, evaluated: number): string {
-  if (matched === 0) return 'none match';
-  if (evaluated >= MIN_KEYS_FOR_PERCENT) return `${percent(matched, evaluated)} of keys match`;
-  return `${matched} of ${evaluated} evaluated keys ${matched === 1 ? 'matches' : 'match'}`;
 }
 
 /** Says how many of the checked objects match the selectors. Empty for a list that an API server served. */

@@ -121,7 +121,7 @@ describe('the strip of keys', () => {
 });
 
 describe('the line above the chart', () => {
-  const cause = 'etcd cannot filter by label, and 1 % of keys match.';
+  const cause = 'etcd cannot filter by label, and 1 of 100 keys matched.';
   it.each([
     [runOf([{}]), cause],
     [
@@ -132,7 +132,7 @@ describe('the line above the chart', () => {
       runOf([{}, { limit: 10_000 }]),
       'etcd cannot filter by label, so requests grow to the cap to find 100 matches.',
     ],
-    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none match.'],
+    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and 0 of 100 keys matched.'],
     [runOf([{ matched: 100 }]), ''],
     [runOf([{}], { skipped: 1 }), ''],
     [runOf([{}], { query: defaultQuery }), ''],
@@ -204,8 +204,8 @@ describe('the time of a run', () => {
 });
 
 it.each([
-  [1, '1 of 8 evaluated keys matches.', 'Only 1 of the 8 pods checked matches app'],
-  [5, '5 of 8 evaluated keys match.', '5 of the 8 pods checked match app'],
+  [1, '1 of 8 keys matched.', 'Only 1 of the 8 pods checked matches app'],
+  [5, '5 of 8 keys matched.', '5 of the 8 pods checked match app'],
 ])('counts %d matches among few keys, and gives no rate', (matched, short, long) => {
   const total = data.total({ requests: 1, examined: 8, returned: matched });
   const run = runOf([{ keys: 8, matched }], { total });
