@@ -1,4 +1,5 @@
 /** Makes the extension's tabs, trees and documents, and gives each the others that it opens. */
+import { takeHandle } from '#protocol/messages/handle';
 import type { CoreServices, Services } from './commands/services';
 import { WaysComparison } from './compare/comparison';
 import type { RecentTree } from './explorer/recentTree';
@@ -48,6 +49,8 @@ export function makeViews(core: CoreServices, recent: RecentTree): Views {
     workbench: createWorkbench(log, objects, historyView, comparison, largeReads),
     log: (text) => log.warn(text),
   });
+  lsp.confirmRead = (question) =>
+    largeReads.confirm({ ...question, handle: takeHandle(status.status) }, () => panel.refocus());
 
   return {
     panel,

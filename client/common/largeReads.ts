@@ -1,8 +1,8 @@
-import type { ConnectionHandle } from '#protocol/messages/handle';
-import type { PanelRequests } from '#protocol/messages/panel';
+import type { ConnectionHandle, WithHandle } from '#protocol/messages/handle';
+import type { ReadQuestion } from '#protocol/queries/unlimited';
 import { confirmed } from './notices';
 
-export type LargeRead = PanelRequests['confirmUnlimited']['params'];
+export type LargeRead = WithHandle<ReadQuestion>;
 
 const keyOf = (resource: string, { number }: ConnectionHandle): string =>
   `${number} ${resource.trim()}`;

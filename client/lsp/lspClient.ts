@@ -11,6 +11,7 @@ import type {
   LspRequests,
   SentParams,
 } from '#protocol/messages/lsp';
+import type { ConfirmRead } from '#protocol/queries/unlimited';
 import { Emitter } from '../common/emitter';
 import { failureOfRequest } from './failure';
 import type { RestartPolicy } from './restartPolicy';
@@ -79,6 +80,8 @@ export class LspClient implements LspCaller {
   readonly watchCachesChanged = new Emitter<LspNotifications['etcdList/watchCaches']>();
   /** The running server's latest report. */
   watchCaches: LspNotifications['etcdList/watchCaches'] = [];
+  /** Answers for a list or a watch that has paused. */
+  confirmRead: ConfirmRead = () => Promise.resolve(false);
 
   private readonly emitters: { [N in LspNotification]: Emitter<LspNotifications[N]> } = {
     'etcdList/statusChanged': this.statusChanged,
@@ -198,6 +201,7 @@ export class LspClient implements LspCaller {
       notified: (method, params) => {
         if (!life.over) this.notified(method, params as LspNotifications[LspNotification]);
       },
+      confirmRead: (question) => this.confirmRead(question),
       ended: () => this.ended(life),
     };
     const life: Life = { running: false, over: false, started: this.start(hooks, delayMs) };

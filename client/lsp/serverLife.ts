@@ -1,6 +1,7 @@
 /** One run of the language server's process, as `LspClient` sees it. */
 import type { CancellationToken } from 'vscode';
 import type { LspNotification } from '#protocol/messages/lsp';
+import type { ConfirmRead } from '#protocol/queries/unlimited';
 
 export interface ServerLife {
   request(method: string, params: unknown, token?: CancellationToken): Promise<unknown>;
@@ -11,6 +12,7 @@ export interface ServerLife {
 
 export interface ServerHooks {
   notified(method: LspNotification, params: unknown): void;
+  readonly confirmRead: ConfirmRead;
   /** The process or its connection ended without having been stopped. */
   ended(): void;
 }

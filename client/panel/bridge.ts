@@ -295,7 +295,6 @@ export class Bridge {
       openSetting: ({ id }) => workbench.openSetting(id).then(nothing),
       openCheaperGuide: () =>
         workbench.openSection('explain.md', 'make-a-list-cheaper').then(nothing),
-      readOn: ask('etcdList/readOn'),
       confirmUnlimited: async (params) => ({ yes: await this.confirm(params) }),
     };
   }

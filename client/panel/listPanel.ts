@@ -38,6 +38,11 @@ export class ListPanel implements WebviewPanelSerializer {
     this.withBridge((bridge) => bridge.focusQuery());
   }
 
+  /** Gives the active panel the focus back, which VS Code does not do after a modal dialog. */
+  refocus(): void {
+    if (this.open?.panel.active) this.open.panel.reveal(undefined, false);
+  }
+
   inspectToken(given: TokenToInspect): void {
     this.show();
     this.withBridge((bridge) => bridge.inspectToken(given));
@@ -137,9 +142,7 @@ export class ListPanel implements WebviewPanelSerializer {
 
   private attach(panel: WebviewPanel): void {
     const { webview } = panel;
-    const focus = (): void => {
-      if (panel.active) panel.reveal(undefined, false);
-    };
+    const focus = (): void => this.refocus();
 
     // A window that shows no panel does not load what it needs.
     const bridge = import('./bridge').then(

@@ -1,7 +1,6 @@
 /** Runs one list of a query file through the language server, as the panel's Run does. */
 import { randomUUID } from 'node:crypto';
 import type { CancellationToken } from 'vscode';
-import { CancellationTokenSource } from 'vscode-jsonrpc';
 import type { WithHandle } from '#protocol/messages/handle';
 import { checkThenList } from '#protocol/queries/checkThenList';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
@@ -71,41 +70,22 @@ export class Lists {
     hear: ListListener,
     token: CancellationToken,
   ): Promise<ListDone> {
-    const { listId: id, query, handle } = params;
-    const stop = new CancellationTokenSource();
-    const stopping = token.onCancellationRequested(() => stop.cancel());
-    if (token.isCancellationRequested) stop.cancel();
+    const { server } = this;
+    const { listId } = params;
+    const listening = server.listEvents.on((events) => {
+      const own = events.filter((event) => event.listId === listId);
+      for (const { body } of own) hear(body);
+      const seq = own.at(-1)?.seq;
 
-    const answer = async (text: string): Promise<void> => {
-      const isAgreed = await this.confirm({ text, resource: query.resource, handle, isRest: true });
-      if (isAgreed) await this.server.request('etcdList/readOn', { id });
-      else stop.cancel();
-    };
-
-    const listening = this.server.listEvents.on((events) => {
-      const own = events.filter((event) => event.listId === id);
-      this.take(own, hear);
-      for (const { body } of own) {
-        if (body.kind === 'question') answer(body.text).catch(() => stop.cancel());
-      }
+      // A server that is gone has no list that waits.
+      if (seq !== undefined)
+        server.notify('etcdList/taken', { listId, seq }).catch(() => undefined);
     });
     const how = { acknowledged: true, silent: true, cells: true, asks: true };
     try {
-      return await this.server.request('etcdList/list', { ...params, ...how }, stop.token);
+      return await server.request('etcdList/list', { ...params, ...how }, token);
     } finally {
       listening.dispose();
-      stopping.dispose();
     }
-  }
-
-  private take(events: readonly ListEvent[], hear: ListListener): void {
-    for (const { body } of events) hear(body);
-    const last = events.at(-1);
-    if (last === undefined) return;
-
-    const { listId, seq } = last;
-
-    // A server that is gone has no list that waits.
-    this.server.notify('etcdList/taken', { listId, seq }).catch(() => undefined);
   }
 }

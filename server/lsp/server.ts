@@ -11,6 +11,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { after, systemClock } from '#common/time/clock';
 import type { Log } from '#common/process/log';
 import { readSmallFile } from '#common/files/smallFile';
+import { CONFIRM_READ, type ConfirmRead } from '#protocol/queries/unlimited';
 import { registerAudit } from './audit/registerAudit';
 import { registerCheck } from './lists/check';
 import { registerCompare } from './compare';
@@ -40,7 +41,6 @@ import { queryCapabilities } from './language/queryCapabilities';
 import { languageCapabilities, registerLanguage } from './language/registerLanguage';
 import { registerSelectorInputs } from './language/selectorInputs';
 import { connectionFacts, type KnownServer } from './connectionFacts';
-import { Questions } from './lists/readGuard';
 import { registerRuns } from './lists/run';
 import { registerServe } from './lists/serve';
 import { registerWatch } from './lists/watch';
@@ -110,10 +110,10 @@ export function startServer(parts: ServerParts): () => void {
   const readFile = readSmallFile;
   registerConnection(router, { ...shared, logins, etcdOpener, readFile, startDemo });
   registerConnectionHelp(router, shared);
-  const questions = new Questions(router);
+  const confirmRead: ConfirmRead = (question) => connection.sendRequest(CONFIRM_READ, question);
   registerRuns(router, {
     ...shared,
-    questions,
+    confirmRead,
     onRun: (run) => stored.noteRun(run),
     sendEvents: (events) => send('etcdList/listEvents', events),
     onTaken: (listener) => {
@@ -123,7 +123,7 @@ export function startServer(parts: ServerParts): () => void {
       });
     },
   });
-  registerWatch(router, { ...shared, questions });
+  registerWatch(router, { ...shared, confirmRead });
   registerServe(router, shared, notify);
   registerResources(router, notify);
   registerExplorer(router, notify);

@@ -268,8 +268,6 @@ export interface ListEvent {
     | { readonly kind: 'rows'; readonly rows: readonly ListRow[] }
     /** The run's totals so far: when it goes on, and after each page if all are read. */
     | ({ readonly kind: 'totals' } & Pick<RunRecord, 'total' | 'snapshots'>)
-    /** The run has paused. Answer with `etcdList/readOn`, or cancel it. */
-    | { readonly kind: 'question'; readonly text: string }
     | ({ readonly kind: 'notice'; readonly text: string } & NoticeLife);
 }
 
@@ -515,7 +513,7 @@ export const ListParams = record({
   follow: flag,
   /** Without `follow`: how many pages to read. Defaults to 1. */
   pages: v.optional(whole(1, Number.MAX_SAFE_INTEGER)),
-  /** The client answers a `question`, so the run pauses once it has read much. */
+  /** The client answers `CONFIRM_READ`, so the run pauses once it has read much. */
   asks: v.exactOptional(flag),
   /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */
   confirmed: flag,

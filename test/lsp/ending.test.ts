@@ -382,7 +382,6 @@ describe('an untrusted workspace', () => {
     'etcdList/list': { listId: 'l', query: query(), follow: false, confirmed: true },
     'etcdList/watch': { watchId: 'w', query: query(), revision: '1' },
     'etcdList/etcdCost': { listId: 'l' },
-    'etcdList/readOn': { id: 'l' },
     'etcdList/watchUpdate': { watchId: 'w' },
     'etcdList/serve': { serveId: 's', showSecrets: false },
     'etcdList/forecastWays': { query: query(), toTheEnd: false },

@@ -42,10 +42,7 @@ export class Controller {
     readonly focus: (target: FocusTarget) => void,
   ) {
     this.names = new NameSuggestions(store, rpc);
-    this.watcher = new Watcher(store, rpc, {
-      fetchAllPages: () => this.lists.fetchAllPages(),
-      mayListAgain: (run, isWatched) => this.lists.mayListAgain(run, isWatched),
-    });
+    this.watcher = new Watcher(store, rpc, () => this.lists.fetchAllPages());
     this.trail = new Trail(store, rpc, {
       run: (list, onBegin) => this.lists.runLink(list, onBegin),
       restore: (list, kept) => this.lists.restore(list, kept),

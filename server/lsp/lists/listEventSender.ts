@@ -95,10 +95,6 @@ export class ListEventSender {
     this.replace({ kind: 'totals', ...soFar }, (body) => body.kind === 'totals');
   }
 
-  question(text: string): void {
-    this.push({ kind: 'question', text });
-  }
-
   columns(columns: ListColumns): void {
     this.push({ kind: 'columns', columns });
   }

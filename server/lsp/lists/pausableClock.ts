@@ -2,18 +2,23 @@
 import type { Clock } from '#common/time/clock';
 
 export class PausableClock implements Clock {
-  /** The length of all pauses that have ended. */
-  pausedMs = 0;
+  private endedPausesMs = 0;
   private pausedAt: number | undefined;
 
   constructor(private readonly clock: Clock) {}
+
+  /** The length of all pauses, with the one that is going on. */
+  get pausedMs(): number {
+    const now = this.clock.monotonic();
+    return this.endedPausesMs + now - (this.pausedAt ?? now);
+  }
 
   now(): number {
     return this.clock.now();
   }
 
   monotonic(): number {
-    return (this.pausedAt ?? this.clock.monotonic()) - this.pausedMs;
+    return (this.pausedAt ?? this.clock.monotonic()) - this.endedPausesMs;
   }
 
   /** Stops the clock until `work` ends. Pauses must not overlap. */
@@ -22,7 +27,7 @@ export class PausableClock implements Clock {
     try {
       await work();
     } finally {
-      this.pausedMs += this.clock.monotonic() - pausedAt;
+      this.endedPausesMs += this.clock.monotonic() - pausedAt;
       this.pausedAt = undefined;
     }
   }

@@ -6,56 +6,19 @@ import type { ListTarget } from '#engine/lists/targets/target';
 import { StoreError } from '#engine/store/errors';
 import type { RequestRecord, RequestState } from '#engine/store/interfaces';
 import type { ServedPage } from '#protocol/costs/served';
-import { MAX_LIGHT_BYTES } from '#protocol/queries/unlimited';
+import type { ListParams } from '#protocol/model';
+import { MAX_LIGHT_BYTES, type ConfirmRead } from '#protocol/queries/unlimited';
 import { amountOf } from '#protocol/wording/planFigures';
 import type { OpenConnection } from '../connections/openConnection';
 import { unlessAborted } from '../failures';
-import type { Router } from '../router';
 import type { PausableClock } from './pausableClock';
 
-interface GuardedRead {
-  /** Of the list or the watch. */
-  readonly id: string;
-  /** Whether its client answers questions. */
-  readonly asks: boolean | undefined;
-  /** Whether it adds to the rows of an earlier action, which are not counted. */
-  readonly goesOn?: boolean;
-  readonly connection: Pick<OpenConnection, 'id'>;
-  readonly signal: AbortSignal;
-  readonly sendQuestion: (text: string) => void;
-}
-
-/** The questions that wait for an answer. */
-export class Questions {
-  private readonly open = new Map<string, () => void>();
-
-  constructor(router: Router) {
-    router.handle('etcdList/readOn', ({ id }) => {
-      this.open.get(id)?.();
-      return null;
-    });
-  }
-
-  guard({ id, asks, goesOn, connection, signal, sendQuestion }: GuardedRead): ReadGuard {
-    const ask = async (text: string): Promise<void> => {
-      const answered = new Promise<void>((resolve) => this.open.set(id, resolve));
-      sendQuestion(text);
-      try {
-        await unlessAborted(answered, signal);
-      } catch (cause) {
-        // To decline is to stop.
-        throw new StoreError({ code: 'cancelled', message: 'context canceled', cause });
-      } finally {
-        this.open.delete(id);
-      }
-    };
-
-    const loadsServer = connection.id.kind !== 'demo' && connection.id.kind !== 'snapshot';
-    return new ReadGuard(asks && loadsServer ? ask : undefined, goesOn);
-  }
-}
-
 export class ReadGuard {
+  /** Ends the read. To decline is to stop. */
+  readonly signal: AbortSignal;
+  /** False if nobody answers, or the read loads no server. */
+  readonly asks: boolean;
+  private readonly declined = new AbortController();
   private bytes = 0;
   private rows = 0;
   private noun = { one: 'object', many: 'objects' };
@@ -64,11 +27,19 @@ export class ReadGuard {
   /** Requests that run side by side share one question. */
   private answer: Promise<void> | undefined;
 
-  /** `ask` resolves if the user agrees. */
   constructor(
-    private readonly ask: ((text: string) => Promise<void>) | undefined,
-    private readonly goesOn?: boolean,
-  ) {}
+    private readonly params: Pick<ListParams, 'query' | 'asks' | 'more'>,
+    { id }: Pick<OpenConnection, 'id'>,
+    private readonly confirmRead: ConfirmRead,
+    signal: AbortSignal,
+  ) {
+    this.asks = params.asks === true && id.kind !== 'demo' && id.kind !== 'snapshot';
+    this.signal = AbortSignal.any([signal, this.declined.signal]);
+  }
+
+  get isDeclined(): boolean {
+    return this.declined.signal.aborted;
+  }
 
   setTarget(target: ListTarget): void {
     this.noun = kindNames(target) ?? this.noun;
@@ -95,19 +66,35 @@ export class ReadGuard {
 
   /** Resolves when the next request may start, and rejects if the user stops. `clock` stands still meanwhile. */
   async beforeRequest(clock?: PausableClock): Promise<void> {
-    const { ask } = this;
-    if (!ask || this.bytes <= MAX_LIGHT_BYTES) return;
+    if (!this.asks || this.bytes <= MAX_LIGHT_BYTES) return;
 
-    const wait = (): Promise<void> => ask(this.question);
+    const wait = (): Promise<void> => this.ask(this.question, true);
     this.answer ??= clock ? clock.pauseDuring(wait) : wait();
     await this.answer;
+  }
+
+  /** Resolves if the user agrees, and rejects if they decline or stop. */
+  async ask(text: string, isRest: boolean): Promise<void> {
+    const { signal } = this;
+    if (!signal.aborted) {
+      const answer = this.confirmRead({ text, resource: this.params.query.resource, isRest });
+
+      // A question that fails counts as a no.
+      const isAgreed = await unlessAborted(answer, signal).catch(() => false);
+      if (!isAgreed && !this.signal.aborted) this.declined.abort();
+    }
+
+    if (this.signal.aborted)
+      throw new StoreError({ code: 'cancelled', message: 'context canceled' });
   }
 
   private get question(): string {
     const { bytes, rows, noun, remaining } = this;
     const rest = remaining === null ? '' : `, with ${thousands(remaining)} more to come`;
     const amount = `${roughBytes(bytes)} for ${cellText(amountOf(rows, noun))}`;
-    const read = this.goesOn ? `another ${amount}` : `${amount} so far`;
+
+    // The rows of an earlier action are not counted.
+    const read = this.params.more ? `another ${amount}` : `${amount} so far`;
     return `Read ${read}${rest}. Read the rest?`;
   }
 }

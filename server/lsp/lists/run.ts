@@ -3,6 +3,7 @@ import type { Clock } from '#common/time/clock';
 import { counted } from '#common/text/numbers';
 import { asksEachKind } from '#protocol/connections/sources';
 import type { ListDone, ListParams, Taken } from '#protocol/model';
+import type { ConfirmRead } from '#protocol/queries/unlimited';
 import type { OpenConnection } from '../connections/openConnection';
 import { badRequest, isEtcdFailure } from '../failures';
 import type { Progress, StartProgress } from '../progress';
@@ -11,7 +12,7 @@ import { RecentLists, type ChangedObjects } from './changedObjects';
 import { EtcdCosts } from './etcdCosts';
 import { describeListFailure, list, type ListDeps, type OpenRun } from './list';
 import { ListEventSender, type SendEvents } from './listEventSender';
-import type { Questions } from './readGuard';
+import { ReadGuard } from './readGuard';
 import { RunRecorder } from './runRecorder';
 
 export interface RunDeps extends ListDeps {
@@ -19,7 +20,7 @@ export interface RunDeps extends ListDeps {
   /** Registers the handler for `etcdList/taken`. */
   readonly onTaken: (take: (taken: Taken) => void) => void;
   readonly startProgress: StartProgress;
-  readonly questions: Questions;
+  readonly confirmRead: ConfirmRead;
 }
 
 /** The panel shows the progress at once. The spinner in the status bar would slow a short list. */
@@ -45,16 +46,16 @@ export function registerRuns(router: Router, deps: RunDeps): void {
       ? deps.startProgress('Fetching all pages', true, PROGRESS_DELAY_MS)
       : undefined;
 
+    const stopped = progress ? AbortSignal.any([signal, progress.signal]) : signal;
+    const guard = new ReadGuard(params, connection, deps.confirmRead, stopped);
+    const { signal: stop } = guard;
+
     // Stopping also ends a list that waits for its client.
-    const stop = progress ? AbortSignal.any([signal, progress.signal]) : signal;
     const ackSignal = params.acknowledged === true ? stop : undefined;
     const events = new ListEventSender(params.listId, deps.sendEvents, deps.clock, ackSignal);
     running.set(params.listId, events);
     const shownWarnings = warningsOf.get(connection) ?? new Set();
     warningsOf.set(connection, shownWarnings);
-    const sendQuestion = (text: string): void => events.question(text);
-    const { listId: id, asks } = params;
-    const goesOn = params.more !== undefined;
     const run: OpenRun = {
       params,
       connection,
@@ -63,7 +64,7 @@ export function registerRuns(router: Router, deps: RunDeps): void {
       costs,
       shownWarnings,
       signal: stop,
-      guard: deps.questions.guard({ id, asks, goesOn, connection, signal: stop, sendQuestion }),
+      guard,
       basis: costs.basisFor(params),
       listed: keepForWatch(params, connection),
       reportRows: rowReporter(progress, deps.clock),
@@ -100,7 +101,8 @@ async function readRun(run: OpenRun, deps: ListDeps): Promise<ListDone> {
   }
 
   const { failure, ...facts } = last;
-  const record = recorder.end(failure);
+  const isDeclined = failure && run.guard.isDeclined;
+  const record = recorder.end(isDeclined ? { ...failure, isDeclined } : failure);
   if (basis) costs.keep(record, basis, connection);
   if (failure && isEtcdFailure(failure)) deps.log.warn(`etcdList/list: ${failure.sentence}`);
   return {

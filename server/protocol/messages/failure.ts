@@ -55,6 +55,8 @@ export const Failure = record({
   mustConnectAgain: v.exactOptional(flag),
   /** The path of the open snapshot, if another file has taken it. */
   replacedSnapshot: v.exactOptional(text()),
+  /** The user has stopped the list by declining its question. */
+  isDeclined: v.exactOptional(flag),
   /** The language server ended before it answered, or no longer starts. */
   isUnanswered: v.exactOptional(flag),
   /** What to ask the person for before trying again: none was given, or a wrong one. */

@@ -138,7 +138,6 @@ export const requestParams = {
   'etcdList/checkWorkspace': nothing,
   'etcdList/completeSelector': SelectorPosition,
   'etcdList/etcdCost': record({ listId: text(200), hasChart: v.exactOptional(flag) }),
-  'etcdList/readOn': record({ id: text(200) }),
   'etcdList/watchUpdate': WatchId,
   'etcdList/stopWatchCache': record({ resource: text(1000) }),
   'etcdList/commands': CommandsParams,
@@ -206,11 +205,9 @@ interface Results {
   /** Estimates what a list without a limit would read, with one small read. */
   'etcdList/measure': Measure;
   'etcdList/list': ListDone;
-  /** Answers the question of the list or the watch with this id: the user wants the rest. */
-  'etcdList/readOn': null;
   /** The plan of a run that has succeeded. */
   'etcdList/etcdCost': EtcdCost;
-  /** Stays open while the watch runs, and fails with the reason for its end. */
+  /** Stays open while the watch runs, and fails with the reason for its end. Null if the user declines its list. */
   'etcdList/watch': null;
   /** Answers within a second; null once the watch has ended. */
   'etcdList/watchUpdate': WatchUpdate | null;

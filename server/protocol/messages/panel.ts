@@ -183,11 +183,9 @@ export interface PanelRequests {
   openCheaperGuide: { params: null; result: null };
   /** Opens the page that compares ways to read. */
   compare: { params: CompareParams; result: null };
-  /** Lets a list or a watch go on after its question. */
-  readOn: { params: { readonly id: string }; result: null };
-  /** Asks the user before a read of everything or of a run's rest, or before a watch cache is filled. */
+  /** Asks the user before a read of everything, or before a watch cache is filled. */
   confirmUnlimited: {
-    params: WithHandle<{ text: string; resource: string; fillsCache?: boolean; isRest?: boolean }>;
+    params: WithHandle<{ text: string; resource: string; fillsCache?: boolean }>;
     result: { readonly yes: boolean };
   };
 }

@@ -40,8 +40,6 @@ export interface WatchUpdate {
   readonly skipped: number;
   /** A warning that counts what a search could not read since the watch began. */
   readonly unsearched?: string | undefined;
-  /** The first list has paused. Answer with `etcdList/readOn`, or cancel the watch. */
-  readonly question?: string | undefined;
   /** The update was full, so more changes may be waiting. */
   readonly isBehind: boolean;
 }

@@ -6,17 +6,14 @@ import { fillsCacheText, readsAll, weightOf } from './unlimited';
 
 export type Clearance = Required<Pick<ListParams, 'confirmed' | 'measured'>>;
 
-export interface QuestionSteps {
-  measure(): Promise<Measure>;
-  confirm(text: string, fillsCache: boolean): Promise<boolean>;
-  /** Asked after each wait. False if the panel has moved on to another list or connection. */
-  isWanted(): boolean;
-}
-
-export interface ListSteps<Done> extends QuestionSteps {
+export interface ListSteps<Done> {
   /** Undefined abandons the list. */
   check(): Promise<CheckResult | undefined>;
+  measure(): Promise<Measure>;
+  confirm(text: string, fillsCache: boolean): Promise<boolean>;
   list(clearance: Clearance): Promise<Done>;
+  /** Asked after each wait. False if the panel has moved on to another list or connection. */
+  isWanted(): boolean;
 }
 
 export type ListEnd<Done> =
@@ -35,25 +32,13 @@ export async function checkThenList<Done>(
   const error = check.problems.find(({ severity }) => severity === 'error');
   if (error) return { end: 'invalid', check, error };
 
-  const clearance = await clearBySize(query, check, steps);
-  if (clearance === undefined) return { end: 'declined' };
-  if (!steps.isWanted()) return { end: 'abandoned' };
-  return { end: 'listed', done: await steps.list(clearance) };
-}
-
-/** Measures a list that is a single read, and asks if it is large. Undefined if the user declines. */
-async function clearBySize(
-  query: ListQuery,
-  check: CheckResult,
-  steps: QuestionSteps,
-): Promise<Clearance | undefined> {
+  // Pages need no measure: the language server counts their bytes as they arrive.
   const fillsCache = check.fillsCache === true;
-
-  // The language server counts the bytes of pages as they arrive.
-  if (!fillsCache && !check.unlimited) return { confirmed: false, measured: false };
-
-  const confirmed = await agreed(query, fillsCache, steps);
-  return confirmed === undefined ? undefined : { confirmed, measured: true };
+  const measured = fillsCache || check.unlimited;
+  const confirmed = measured && (await agreed(query, fillsCache, steps));
+  if (confirmed === undefined) return { end: 'declined' };
+  if (!steps.isWanted()) return { end: 'abandoned' };
+  return { end: 'listed', done: await steps.list({ confirmed, measured }) };
 }
 
 /**
@@ -63,7 +48,7 @@ async function clearBySize(
 async function agreed(
   query: ListQuery,
   fillsCache: boolean,
-  steps: QuestionSteps,
+  steps: ListSteps<unknown>,
 ): Promise<boolean | undefined> {
   const measure = await measureIfWanted(steps);
   if (!measure) return false;
@@ -80,7 +65,7 @@ async function agreed(
   return (await steps.confirm(text, fillsCache)) ? true : undefined;
 }
 
-async function measureIfWanted(steps: QuestionSteps): Promise<Measure | undefined> {
+async function measureIfWanted(steps: ListSteps<unknown>): Promise<Measure | undefined> {
   try {
     const measure = await steps.measure();
     return steps.isWanted() ? measure : undefined;

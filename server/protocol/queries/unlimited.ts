@@ -11,6 +11,18 @@ export const MAX_UNASKED_KEYS = 100;
 /** About the most data that Kubernetes accepts in a Secret. */
 export const MAX_SECRET_BYTES = 1e6;
 
+/** The language server's request to the client, for a list or a watch that waits for the user's answer. */
+export const CONFIRM_READ = 'etcdList/confirmRead';
+
+export interface ReadQuestion {
+  readonly text: string;
+  readonly resource: string;
+  /** It is about the rest of a run, and not about one large read. */
+  readonly isRest?: boolean;
+}
+
+export type ConfirmRead = (question: ReadQuestion) => Promise<boolean>;
+
 /** `tooHeavy` is over the budget: the engine refuses it, with its receipt and what can be done instead. */
 export type ListWeight = 'light' | 'heavy' | 'tooHeavy';
 

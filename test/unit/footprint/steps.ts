@@ -125,7 +125,7 @@ export const runList = (more: Partial<ListQuery>): Step => ({
 });
 
 export const watchPods: Step = {
-  covers: ['etcdList/watch', 'etcdList/watchUpdate', 'etcdList/readOn'],
+  covers: ['etcdList/watch', 'etcdList/watchUpdate'],
   async run({ client }) {
     const status = await client.request('etcdList/status', null);
     const handle = takeHandle(status);

@@ -215,8 +215,7 @@ describe.skipIf(noBrowser)('running a list', () => {
   });
 
   it('says that it lists again if a declined list has no token', async () => {
-    await open(data.asking);
-    panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes: false });
+    await open(data.declined);
     await panel.run();
     await says('0 rows · stopped');
     await panel.button('List again').waitFor();

@@ -152,12 +152,10 @@ describe.skipIf(noBrowser)('Watch', () => {
 
   it('stays off if the user declines to read the other pages', async () => {
     await list(10_000_000);
-    panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes: false });
-    panel.host.list = data.asking;
+    panel.host.list = data.declined;
     await toggle().click();
     await panel.says('100 rows · stopped');
     await panel.settled();
-    expect(panel.host.called('confirmUnlimited')).toHaveLength(1);
     expect(await toggle().isChecked()).toBe(false);
     expect(panel.host.called('watch')).toEqual([]);
   });

@@ -247,15 +247,11 @@ export const untilStopped: ListScript = async (_, emit, stopped) => {
   });
 };
 
-export const question = 'Read 23 MB for 1,200 Pods so far. Read the rest?';
-
-/** Pauses before its first request, until Stop. */
-export const asking: ListScript = async (_, emit, stopped) => {
-  emit({ kind: 'question', text: question });
-  await stopped;
+/** The user declines its question before its first request. */
+export const declined: ListScript = () => {
   const nothing = { requests: 0, fetched: 0, examined: 0, evaluated: 0, returned: 0 };
-  const failure: Failure = { code: 'cancelled', sentence: 'The list was stopped.' };
-  return done({ total: total({ ...nothing, continue: '' }), failure });
+  const failure: Failure = { code: 'cancelled', sentence: 'Stopped.', isDeclined: true };
+  return Promise.resolve(done({ total: total({ ...nothing, continue: '' }), failure }));
 };
 
 export const expired: Failure = {

@@ -15,9 +15,10 @@ import type {
   ListEvent,
   ListParams,
   ListQuery,
+  Measure,
 } from '#protocol/model';
 import type { CheckResult } from '#protocol/queries/check';
-import { checkThenList, type Clearance, type QuestionSteps } from '#protocol/queries/checkThenList';
+import { checkThenList, type Clearance } from '#protocol/queries/checkThenList';
 import type { ListToRun, PanelList } from '#protocol/queries/panelList';
 import { attempt, failureOfError, reportOtherConnection, send } from '../failures';
 import type { FocusTarget } from '../focusTarget';
@@ -29,8 +30,7 @@ import { hidesRun } from '../state';
 import type { Store } from '../store';
 import { connectionChanged, whyNoRun } from '../texts';
 import type { Watcher } from '../watch/watcher';
-import { canResume, handleOfRun, isRunning, mustListAgain, type Run, type RunCause } from './run';
-import { askToReadOn } from './askToReadOn';
+import { canResume, isRunning, mustListAgain, type Run, type RunCause } from './run';
 import { lacksToken, listOfRun, runInBar } from './shownList';
 import { workOut } from './workOut';
 
@@ -152,11 +152,14 @@ export class ListRunner {
     const { store, runs } = this;
     const handle = takeHandle(store.state.status);
     const isNewest = (): boolean => runs === this.runs;
-    const isWanted = (): boolean => isNewest() && isStillOpen(handle, store.state.status);
+    const { resource } = start.query;
     try {
       const ended = await checkThenList(start.query, {
-        ...this.question({ ...start.query, handle }, isWanted),
+        isWanted: () => isNewest() && isStillOpen(handle, store.state.status),
         check: () => this.check(start, isNewest),
+        measure: () => this.measure({ ...start.query, handle }),
+        confirm: async (text, fillsCache) =>
+          (await this.rpc.call('confirmUnlimited', { text, resource, fillsCache, handle })).yes,
         list: (clearance) => this.list(start, clearance, handle),
       });
       if (ended.end === 'invalid') this.refuse(start, ended.check);
@@ -193,46 +196,10 @@ export class ListRunner {
     this.focus(check);
   }
 
-  /** How the panel measures this query, and asks about it. */
-  private question(query: WithHandle<ListQuery>, isWanted: () => boolean): QuestionSteps {
-    const { store, rpc } = this;
-    const { resource, handle } = query;
-    return {
-      isWanted,
-      measure: () => {
-        store.dispatch({ type: 'counting', on: true });
-        this.counting = new CancellationTokenSource();
-        return rpc.call('measure', query, this.counting.token);
-      },
-      confirm: async (text, fillsCache) =>
-        (await rpc.call('confirmUnlimited', { text, resource, fillsCache, handle })).yes,
-    };
-  }
-
-  /** Asks before a watch begins by listing all of a run's objects again, if that is one large read. Rejects if the count fails. */
-  async mayListAgain(run: Run, isWatched: () => boolean): Promise<boolean> {
-    this.endCounting();
-    const { runs } = this;
-    const isWanted = (): boolean => runs === this.runs && isWatched();
-
-    // A watch lists the source itself, from the first key and at the latest revision.
-    const { serveFrom: _, ...ofSource } = run.query;
-    const query = {
-      ...ofSource,
-      continueToken: '',
-      resourceVersion: '',
-      resourceVersionMatch: '',
-    } as const;
-    try {
-      const { end } = await checkThenList(query, {
-        ...this.question({ ...query, handle: handleOfRun(run) }, isWanted),
-        check: () => this.rpc.call('check', query),
-        list: () => Promise.resolve(),
-      });
-      return end === 'listed';
-    } finally {
-      if (runs === this.runs) this.endCounting();
-    }
+  private measure(query: WithHandle<ListQuery>): Promise<Measure> {
+    this.store.dispatch({ type: 'counting', on: true });
+    this.counting = new CancellationTokenSource();
+    return this.rpc.call('measure', query, this.counting.token);
   }
 
   /** Stops the running list, and shows a new one as running. Returns its id. */
@@ -289,22 +256,13 @@ export class ListRunner {
     if (run?.phase === 'done' && this.trail.takeWatch(run.query)) void this.watcher.start();
   }
 
-  /** Acknowledges a batch, and asks its question. The server pauses a list when the page falls behind. */
+  /** Acknowledges a batch. The server pauses a list when the page falls behind. */
   taken(events: readonly ListEvent[]): void {
     const last = events.at(-1);
     if (!last) return;
 
     const { listId, seq } = last;
     this.rpc.call('taken', { listId, seq }).catch(() => undefined);
-    for (const { body } of events) if (body.kind === 'question') void this.ask(listId, body.text);
-  }
-
-  private async ask(listId: string, text: string): Promise<void> {
-    const { run } = this.store.state;
-    if (run?.listId !== listId || run.phase !== 'running') return;
-
-    const isAgreed = await askToReadOn(this.rpc, run, listId, text);
-    if (!isAgreed && this.store.state.run?.listId === listId) this.stop();
   }
 
   /** Abandons a run that is still being checked or counted. */

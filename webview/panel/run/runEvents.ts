@@ -56,8 +56,6 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       draft.total = body.total;
       draft.snapshots = body.snapshots;
       return;
-    case 'question':
-      return;
     case 'columns':
       draft.columns = body.columns;
       draft.kind = body.columns.kind ?? null;
@@ -108,8 +106,9 @@ export function afterRefusal(run: Run, listId: string, failure: Failure): Run {
 function ended(run: Run, failure: Failure | undefined): Run {
   const cancelled = failure?.code === 'cancelled';
 
-  // Show the reason only if the user did not press Stop.
-  const reason = cancelled && run.phase !== 'stopping' ? [failure.sentence] : [];
+  // A user who has stopped the list needs no reason.
+  const isByUser = run.phase === 'stopping' || failure?.isDeclined;
+  const reason = cancelled && !isByUser ? [failure.sentence] : [];
   return {
     ...run,
     phase: listEnding(failure),

@@ -2,16 +2,9 @@
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { failureOfError } from '../failures';
-import { askToReadOn } from '../run/askToReadOn';
 import { handleOfRun, type Run } from '../run/run';
 import type { Store } from '../store';
 import { afterUpdate, isOn, noWatch, type WatchState } from './watchState';
-
-interface WatchedLists {
-  fetchAllPages(): Promise<void>;
-  /** False if the list is one large read, and the user declines it. */
-  mayListAgain(run: Run, isWatched: () => boolean): Promise<boolean>;
-}
 
 /** A watch from this revision begins with a list of its own. */
 const LIST_FIRST = '0';
@@ -22,7 +15,7 @@ export class Watcher {
   constructor(
     private readonly store: Store,
     private readonly rpc: PanelClient,
-    private readonly lists: WatchedLists,
+    private readonly fetchAllPages: () => Promise<void>,
   ) {}
 
   async start(): Promise<void> {
@@ -33,7 +26,7 @@ export class Watcher {
     const { run: before, watch } = this.store.state;
 
     // A watch changes the rows of the whole list, so first fetch the pages that are missing.
-    if (before?.total?.continue && !watch.rows) await this.lists.fetchAllPages();
+    if (before?.total?.continue && !watch.rows) await this.fetchAllPages();
     if (!isWanted()) return;
 
     const { run } = this.store.state;
@@ -43,14 +36,14 @@ export class Watcher {
         const status = { kind: 'expired', retryInMs: 0 } as const;
         const patch = { status, expiredAt: Date.now(), resumeAfter: LIST_FIRST };
         this.store.dispatch({ type: 'watch', patch, run: before });
-        if (await this.mayListAgain(before, isWanted)) await this.follow(before, token);
+        await this.follow(before, token);
       } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
-        const listsFirst = this.startRevision(run) === LIST_FIRST;
-        if (listsFirst && !(await this.mayListAgain(run, isWanted))) return;
-
         this.change({ rows: watch.rows ?? run.rowChunks.flat() });
         await this.follow(run, token);
-      } else this.stop();
+      }
+
+      // The run is incomplete, or the user has declined the watch's list.
+      if (isWanted()) this.stop();
     } catch (error) {
       if (isWanted()) this.stop({ kind: 'failed', reason: failureOfError(error).sentence });
     }
@@ -59,15 +52,6 @@ export class Watcher {
   stop(status: WatchState['status'] = { kind: 'off' }): void {
     this.watching?.cancel();
     if (isOn(this.store.state.watch)) this.change({ status, incoming: [] });
-  }
-
-  /** Turns the watch off if the user declines its list. */
-  private async mayListAgain(run: Run, isWanted: () => boolean): Promise<boolean> {
-    const isAgreed = await this.lists.mayListAgain(run, isWanted);
-    if (!isWanted()) return false;
-
-    if (!isAgreed) this.stop();
-    return isAgreed;
   }
 
   private startRevision(run: Run): string {
@@ -79,21 +63,12 @@ export class Watcher {
 
   private async follow(run: Run, token: CancellationToken): Promise<void> {
     const watchId = crypto.randomUUID();
-    const handle = handleOfRun(run);
-    const params = {
-      watchId,
-      query: run.query,
-      revision: this.startRevision(run),
-      handle,
-      asks: true,
-    };
-    await Promise.all([
-      this.rpc.call('watch', params, token),
-      this.fetchUpdates(run, watchId, token),
-    ]);
+    const revision = this.startRevision(run);
+    const params = { watchId, query: run.query, revision, handle: handleOfRun(run), asks: true };
+    await Promise.all([this.rpc.call('watch', params, token), this.fetchUpdates(watchId, token)]);
   }
 
-  private async fetchUpdates(run: Run, watchId: string, token: CancellationToken): Promise<void> {
+  private async fetchUpdates(watchId: string, token: CancellationToken): Promise<void> {
     for (;;) {
       const update = await this.rpc.call('watchUpdate', { watchId });
       if (!update || token.isCancellationRequested) return;
@@ -102,23 +77,8 @@ export class Watcher {
 
       // In an outage, a quiet watch does not prove that the rows are current.
       const isCutOff = status.state === 'connected' && status.unreachable;
-      const { question, ...changes } = update;
-      if (update.steps.length > 0 || !isCutOff) {
-        this.change(afterUpdate(watch, changes, Date.now()));
-      }
-
-      if (question !== undefined) await this.ask(run, watchId, question, token);
+      if (update.steps.length > 0 || !isCutOff) this.change(afterUpdate(watch, update, Date.now()));
     }
-  }
-
-  private async ask(
-    run: Run,
-    watchId: string,
-    text: string,
-    token: CancellationToken,
-  ): Promise<void> {
-    const isAgreed = await askToReadOn(this.rpc, run, watchId, text);
-    if (!isAgreed && !token.isCancellationRequested) this.stop();
   }
 
   private change(patch: Partial<WatchState>): void {

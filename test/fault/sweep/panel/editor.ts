@@ -11,6 +11,7 @@ import { PanelClient } from '#protocol/messages/panelRpc';
 import type { ListQuery, ListRow } from '#protocol/model';
 import { takeHandle } from '#protocol/messages/handle';
 import type { CompareParams } from '#protocol/reports/compare';
+import { CONFIRM_READ, type ConfirmRead, type ReadQuestion } from '#protocol/queries/unlimited';
 import { defaultSettings } from '#protocol/settings';
 import { startClient } from '#test/processes/lspClient';
 import { followContextNamespace } from '../../../../webview/panel/query/contextNamespace';
@@ -164,17 +165,19 @@ export class Editor {
     } as unknown as ConnectionsSetup);
     const status = new StatusStore(lsp, true);
     status.changed.on((facts) => connections.noteStatus(facts.status));
+    const confirmRead: ConfirmRead = async ({ text }) => {
+      if (this.hasAgreed) return true;
+
+      this.questions.push(text);
+      await nextTick();
+      this.hasAgreed = this.agrees;
+      return this.agrees;
+    };
+    lsp.confirmRead = confirmRead;
     const workbench: Partial<Workbench> = {
       copy: (text, what) => Promise.resolve(void this.copied.set(what, text)),
       compare: (params) => Promise.resolve(void this.compared.push(params)),
-      confirm: async ({ text }) => {
-        if (this.hasAgreed) return true;
-
-        this.questions.push(text);
-        await nextTick();
-        this.hasAgreed = this.agrees;
-        return this.agrees;
-      },
+      confirm: confirmRead,
     };
     const setup = { ...shared, status, connections, log: ignore, focus: ignore };
     const bridge = new Bridge({ ...setup, workbench: workbench as Workbench }, (message) =>
@@ -190,6 +193,9 @@ export class Editor {
         nextTick().then(() => hooks.notified(method, params)),
       );
     }
+    client.rpc.onRequest<boolean, never>(CONFIRM_READ, (question: ReadQuestion) =>
+      nextTick().then(() => hooks.confirmRead(question)),
+    );
     return {
       request: async (method, params, token) => {
         const request = { method };

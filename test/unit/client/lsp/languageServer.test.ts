@@ -54,7 +54,11 @@ vi.mock('vscode-languageclient/node', () => ({
 
 it('leaves the restart to LspClient, and does not log that there is none', async () => {
   const ended = vi.fn();
-  await startLanguageServer({} as ServerSetup, { notified: () => undefined, ended });
+  await startLanguageServer({} as ServerSetup, {
+    notified: () => undefined,
+    confirmRead: vi.fn(),
+    ended,
+  });
   const answer = (made.options as Closing).errorHandler.closed();
   expect(ended).toHaveBeenCalledTimes(1);
   expect(answer.handled).toBe(true);
@@ -63,7 +67,7 @@ it('leaves the restart to LspClient, and does not log that there is none', async
 });
 
 it('opens the debug port of launch.json only in development', async () => {
-  const hooks = { notified: () => undefined, ended: () => undefined };
+  const hooks = { notified: () => undefined, confirmRead: vi.fn(), ended: () => undefined };
   await startLanguageServer({ isInDevelopment: false } as ServerSetup, hooks);
   expect([made.server?.run.options, made.server?.debug.options]).toEqual([undefined, undefined]);
 
@@ -77,6 +81,7 @@ it('opens the debug port of launch.json only in development', async () => {
 it("suppresses the language client's forced error popups", async () => {
   await startLanguageServer({} as ServerSetup, {
     notified: () => undefined,
+    confirmRead: vi.fn(),
     ended: () => undefined,
   });
   const data = new Error('Pending response rejected');
@@ -95,6 +100,7 @@ it('refreshes lenses again a second after the last request, as VS Code may drop 
   onTestFinished(() => void vi.useRealTimers());
   await startLanguageServer({} as ServerSetup, {
     notified: () => undefined,
+    confirmRead: vi.fn(),
     ended: () => undefined,
   });
   window.visibleTextEditors = [{ document: 'photo.svg' }, { document: 'service.yaml' }];

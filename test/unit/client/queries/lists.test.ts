@@ -30,7 +30,7 @@ describe('a list of a query file', () => {
     expect(await run(true)).toEqual({ ...done(), workOut: expect.any(Function) as unknown });
     const [params] = server.lists;
     expect(params).toMatchObject({ query, follow: true, acknowledged: true, silent: true });
-    expect(params).toMatchObject({ confirmed: false, measured: false });
+    expect(params).toMatchObject({ confirmed: false, measured: false, asks: true });
     expect(heard).toEqual(bodies);
     const { listId } = params!;
     expect(server.notify.mock.calls).toEqual([['etcdList/taken', { listId, seq: 1 }]]);
@@ -38,31 +38,6 @@ describe('a list of a query file', () => {
     await run();
     expect(server.lists[1]?.listId).not.toBe(listId);
   });
-
-  it.each([true, false])(
-    'lets a paused list go on, or stops it, after the answer %s',
-    async (yes) => {
-      const question = { kind: 'question', text: 'Read the rest?' } as const;
-      const answered = Promise.withResolvers<string>();
-      const server = new ListingServer(
-        async (_, token) => {
-          token.onCancellationRequested(() => answered.resolve('stopped'));
-          return done({ notes: [await answered.promise] });
-        },
-        [question],
-      );
-      server.answers['etcdList/readOn'] = () => answered.resolve('went on');
-      const { run, confirm } = setup(server, yes);
-      expect((await run(true)).notes).toEqual([yes ? 'went on' : 'stopped']);
-      expect(server.lists).toMatchObject([{ asks: true, measured: false }]);
-      expect(confirm).toHaveBeenCalledWith({
-        text: question.text,
-        resource: 'pods',
-        handle,
-        isRest: true,
-      });
-    },
-  );
 
   it('ignores the events of other lists', async () => {
     const server: ListingServer = new ListingServer(() => {

@@ -8,7 +8,6 @@ import { connect } from '#engine/etcd/connect';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
 import { engineGates } from '#lsp/engineGates';
-import { Questions } from '#lsp/lists/readGuard';
 import { registerRuns } from '#lsp/lists/run';
 import type { SendEvents } from '#lsp/lists/listEventSender';
 import { EtcdConnection } from '#lsp/connections/etcdConnection';
@@ -79,7 +78,7 @@ async function listing(
   settings.update(given);
   const metrics = createStoreMetrics();
   registerRuns(router, {
-    questions: new Questions(router),
+    confirmRead: () => Promise.resolve(false),
     holder,
     settings,
     sendEvents,

@@ -3,8 +3,10 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { PausableClock } from '#lsp/lists/pausableClock';
-import { Questions, ReadGuard } from '#lsp/lists/readGuard';
+import { ReadGuard } from '#lsp/lists/readGuard';
+import type { SourceId } from '#protocol/connections/sources';
 import type { ListParams, ListQuery } from '#protocol/model';
+import { CONFIRM_READ, type ReadQuestion } from '#protocol/queries/unlimited';
 import { startFakeCluster } from '#test/apiServer/fakeCluster';
 import {
   connectTo,
@@ -13,7 +15,6 @@ import {
   useServer,
   type Client,
 } from '#test/processes/lspClient';
-import { waitFor } from '#test/waitFor';
 
 const server = useServer();
 
@@ -52,28 +53,26 @@ async function onContext(): Promise<Client> {
   return client;
 }
 
-const questionsOf = ({ events }: Client): string[] =>
-  events.flatMap(({ body }) => (body.kind === 'question' ? body.text : []));
+/** Answers each question in the same way. Returns the list to which their texts are added. */
+function answerWith({ rpc }: Client, reply: () => boolean | Promise<boolean>): string[] {
+  const questions: string[] = [];
+  rpc.onRequest<boolean, never>(CONFIRM_READ, ({ text }: ReadQuestion) => {
+    questions.push(text);
+    return reply();
+  });
+  return questions;
+}
 
-/** Runs a list that must ask, and answers. */
+/** Runs a list, and answers its questions. */
 async function answer(
   client: Client,
   isAgreed: boolean,
   asked: Partial<ListQuery>,
   how: Partial<ListParams>,
 ) {
-  client.events.length = 0;
-  const stop = new CancellationTokenSource();
-  const listing = listOnAnySource(
-    client,
-    { ...MAPS, ...asked },
-    { asks: true, ...how },
-    stop.token,
-  );
-  await waitFor(() => questionsOf(client).length > 0);
-  if (isAgreed) await client.request('etcdList/readOn', { id: 'list' });
-  else stop.cancel();
-  return { run: await listing, questions: questionsOf(client) };
+  const questions = answerWith(client, () => isAgreed);
+  const run = await listOnAnySource(client, { ...MAPS, ...asked }, { asks: true, ...how });
+  return { run, questions };
 }
 
 describe.each([
@@ -88,7 +87,7 @@ describe.each([
     ]);
     const { run } = declined;
     expect(run).toMatchObject({
-      failure: { code: 'cancelled' },
+      failure: { code: 'cancelled', isDeclined: true },
       extent: 3,
       total: { requests: 3 },
     });
@@ -131,28 +130,30 @@ describe.each([
     expect(run.bytes).toBeLessThan(36e6);
   });
 
-  it('asks about the list with which a watch begins', async () => {
+  it('ends a watch if the user declines the list with which it begins', async () => {
     const client = await connect();
-    const stop = new CancellationTokenSource();
-    const params = {
-      watchId: 'w',
-      query: query({ ...MAPS, limit: '7' }),
-      revision: '0',
-      asks: true,
-    };
-    const watching = client.request('etcdList/watch', params, stop.token).catch(() => undefined);
-    const until = async (isFound: (update: string) => boolean): Promise<void> => {
-      let update = '';
-      while (!isFound(update)) {
-        update = JSON.stringify(await client.request('etcdList/watchUpdate', { watchId: 'w' }));
-      }
-    };
-    await until((update) => update.includes('Read 21 MB for 21 ConfigMaps so far'));
-    await client.request('etcdList/readOn', { id: 'w' });
-    await until((update) => update.includes('"listed"'));
-    stop.cancel();
-    await watching;
+    const questions = answerWith(client, () => false);
+    const watched = { watchId: 'w', query: query({ ...MAPS, limit: '7' }), revision: '0' };
+    expect(await client.request('etcdList/watch', { ...watched, asks: true })).toBeNull();
+    expect(questions).toEqual(['Read 21 MB for 21 ConfigMaps so far. Read the rest?']);
   });
+});
+
+it('takes a question that fails for a no', async () => {
+  const client = await onEtcd();
+  answerWith(client, () => Promise.reject(new Error('No dialog.')));
+  const run = await listOnAnySource(client, { ...MAPS, limit: '7' }, { asks: true, follow: true });
+  expect(run).toMatchObject({ failure: { code: 'cancelled' }, total: { returned: 21 } });
+});
+
+it('stops while its question is open', async () => {
+  const client = await onEtcd();
+  const stop = new CancellationTokenSource();
+  answerWith(client, () => new Promise(() => stop.cancel()));
+  const how = { asks: true, follow: true };
+  const run = await listOnAnySource(client, { ...MAPS, limit: '7' }, how, stop.token);
+  expect(run).toMatchObject({ failure: { code: 'cancelled' }, total: { returned: 21 } });
+  expect(run.failure).not.toHaveProperty('isDeclined');
 });
 
 it('asks in a search of every kind on a context', async () => {
@@ -175,30 +176,47 @@ it.each<[string, Partial<ListQuery>, Partial<ListParams>]>([
   ['a stream', { limit: '', readMode: 'stream' }, { confirmed: true }],
   ['a client that cannot answer', { limit: '7' }, { follow: true, asks: false }],
 ])('does not ask for %s', async (_, asked, how) => {
-  const client = await onEtcd();
-  const run = await listOnAnySource(client, { ...MAPS, ...asked }, { asks: true, ...how });
-  expect([run.failure, questionsOf(client)]).toEqual([undefined, []]);
+  const { run, questions } = await answer(await onEtcd(), false, asked, how);
+  expect([run.failure, questions]).toEqual([undefined, []]);
 });
+
+/** A guard that has counted 21 MB. */
+function fullGuard(confirm: () => Promise<boolean>, kind: SourceId['kind'], signal: AbortSignal) {
+  const params = { query: query(), asks: true };
+  const guard = new ReadGuard(params, { id: { kind, id: 'x' } }, confirm, signal);
+  guard.addServedPage({ n: 1, limit: 0, rows: 1, bytes: 21e6, durationMs: 1 }, true);
+  return guard;
+}
 
 it.each([
   ['etcd', 1],
   ['demo', 0],
   ['snapshot', 0],
 ] as const)('asks on a source of the kind %s %i times', async (kind, times) => {
-  const stop = new AbortController();
-  const sendQuestion = vi.fn(() => stop.abort());
-  const read = { id: 'a', asks: true, connection: { id: { kind, id: 'x' } }, signal: stop.signal };
-  const guard = new Questions({ handle: () => undefined }).guard({ ...read, sendQuestion });
-  guard.addServedPage({ n: 1, limit: 0, rows: 1, bytes: 21e6, durationMs: 1 }, true);
-  await Promise.allSettled([guard.beforeRequest(), guard.beforeRequest()]);
-  expect(sendQuestion).toHaveBeenCalledTimes(times);
+  const confirm = vi.fn(() => Promise.resolve(true));
+  const guard = fullGuard(confirm, kind, new AbortController().signal);
+  await Promise.all([guard.beforeRequest(), guard.beforeRequest()]);
+  expect(confirm).toHaveBeenCalledTimes(times);
 });
 
-it('stops the clock of its list while it waits for the answer', async () => {
+it('does not ask about a list that was stopped already', async () => {
+  const confirm = vi.fn(() => Promise.resolve(true));
+  const guard = fullGuard(confirm, 'etcd', AbortSignal.abort());
+  await expect(guard.beforeRequest()).rejects.toMatchObject({ code: 'cancelled' });
+  expect(confirm).not.toHaveBeenCalled();
+});
+
+it('counts the wait for an answer in no duration, not even before the answer', async () => {
   let ms = 0;
+  let pausedMeanwhile = 0;
   const clock = new PausableClock({ now: () => ms, monotonic: () => ms });
-  const guard = new ReadGuard(() => Promise.resolve(void (ms += 60_000)));
-  guard.addServedPage({ n: 1, limit: 0, rows: 1, bytes: 21e6, durationMs: 1 }, true);
-  await guard.beforeRequest(clock);
-  expect([ms, clock.monotonic()]).toEqual([60_000, 0]);
+  const confirm = (): Promise<boolean> => {
+    ms += 60_000;
+
+    // A list of every kind reports its time when one of its other requests ends.
+    pausedMeanwhile = clock.pausedMs;
+    return Promise.resolve(true);
+  };
+  await fullGuard(confirm, 'context', new AbortController().signal).beforeRequest(clock);
+  expect([pausedMeanwhile, clock.pausedMs, clock.monotonic()]).toEqual([60_000, 60_000, 0]);
 });
