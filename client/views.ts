@@ -38,9 +38,9 @@ export function makeViews(core: CoreServices, recent: RecentTree): Views {
   const historyView = new HistoryView(lsp, status, objects);
   const access = editorAccess(status);
   const comparison = new WaysComparison(context.extensionUri, { lsp, access });
-  const largeReads = new LargeReads();
+  const largeReads = new LargeReads(() => panel.refocus());
 
-  const panel = new ListPanel(context.extensionUri, {
+  const panel: ListPanel = new ListPanel(context.extensionUri, {
     lsp,
     status,
     connections,
@@ -50,7 +50,7 @@ export function makeViews(core: CoreServices, recent: RecentTree): Views {
     log: (text) => log.warn(text),
   });
   lsp.confirmRead = (question) =>
-    largeReads.confirm({ ...question, handle: takeHandle(status.status) }, () => panel.refocus());
+    largeReads.confirm({ ...question, handle: takeHandle(status.status) });
 
   return {
     panel,

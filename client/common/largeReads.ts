@@ -1,26 +1,27 @@
-import type { ConnectionHandle, WithHandle } from '#protocol/messages/handle';
+import type { WithHandle } from '#protocol/messages/handle';
 import type { ReadQuestion } from '#protocol/queries/unlimited';
 import { confirmed } from './notices';
 
 export type LargeRead = WithHandle<ReadQuestion>;
 
-const keyOf = (resource: string, { number }: ConnectionHandle): string =>
-  `${number} ${resource.trim()}`;
-
 /** Asks before a large read of the panel or a query file, once for each connection and resource. */
 export class LargeReads {
   private readonly agreed = new Set<string>();
 
-  async confirm(
-    { text, resource, handle, isRest }: LargeRead,
-    afterDialog?: () => void,
-  ): Promise<boolean> {
-    if (this.agreed.has(keyOf(resource, handle))) return true;
+  /** `afterDialog` is not called if the answer was known. */
+  constructor(private readonly afterDialog: () => void) {}
+
+  /** Filling a watch cache always asks. */
+  async confirm({ text, resource, handle, isRest, fillsCache }: LargeRead): Promise<boolean> {
+    if (fillsCache) return confirmed(text, 'Fill the watch cache').finally(this.afterDialog);
+
+    const key = `${handle.number} ${resource.trim()}`;
+    if (this.agreed.has(key)) return true;
 
     const button = isRest ? 'Read the rest' : 'Read everything';
     const question = `${text} If you agree, you will not be asked again for ${resource.trim()} on this connection.`;
-    const isAgreed = await confirmed(question, button).finally(afterDialog);
-    if (isAgreed) this.agreed.add(keyOf(resource, handle));
+    const isAgreed = await confirmed(question, button).finally(this.afterDialog);
+    if (isAgreed) this.agreed.add(key);
     return isAgreed;
   }
 }

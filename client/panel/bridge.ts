@@ -55,8 +55,7 @@ export interface Workbench {
   openSetting(id: string): Promise<void>;
   readonly openSection: (page: string, anchor: string) => Promise<void>;
   runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
-  /** Calls `afterDialog` unless it knew the answer without asking. */
-  confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
+  confirm(params: Params<'confirmUnlimited'>): Promise<boolean>;
   showHistory(subject: Params<'showHistory'>): Promise<void>;
   showRecovery(params: Params<'showRecovery'>, token: CancellationToken): Promise<void>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
@@ -94,8 +93,6 @@ export interface BridgeSetup {
   readonly everywhere: Memory;
   readonly workbench: Workbench;
   readonly log: (text: string) => void;
-  /** Refocuses the active panel after a VS Code dialog. */
-  readonly focus: () => void;
 }
 
 export class Bridge {
@@ -295,18 +292,8 @@ export class Bridge {
       openSetting: ({ id }) => workbench.openSetting(id).then(nothing),
       openCheaperGuide: () =>
         workbench.openSection('explain.md', 'make-a-list-cheaper').then(nothing),
-      confirmUnlimited: async (params) => ({ yes: await this.confirm(params) }),
+      confirmUnlimited: async (params) => ({ yes: await workbench.confirm(params) }),
     };
-  }
-
-  /**
-   * VS Code returns the focus to the page after a quick pick, but not after a modal dialog. Ask for
-   * it only then: asking closes an open quick pick, and loses the keys typed in the next moment.
-   */
-  private confirm(params: Params<'confirmUnlimited'>): Promise<boolean> {
-    return this.setup.workbench.confirm(params, () => {
-      if (!this.disposed) this.setup.focus();
-    });
   }
 
   private start(interrupted: boolean): Promise<PanelRequests['ready']['result']> {

@@ -19,7 +19,7 @@ export class ListPanel implements WebviewPanelSerializer {
 
   constructor(
     private readonly extension: Uri,
-    private readonly setup: Omit<BridgeSetup, 'focus'>,
+    private readonly setup: BridgeSetup,
   ) {}
 
   register(): Disposable {
@@ -38,7 +38,10 @@ export class ListPanel implements WebviewPanelSerializer {
     this.withBridge((bridge) => bridge.focusQuery());
   }
 
-  /** Gives the active panel the focus back, which VS Code does not do after a modal dialog. */
+  /**
+   * VS Code returns the focus to the page after a quick pick, but not after a modal dialog. Ask for
+   * it only then: asking closes an open quick pick, and loses the keys typed in the next moment.
+   */
   refocus(): void {
     if (this.open?.panel.active) this.open.panel.reveal(undefined, false);
   }
@@ -142,12 +145,11 @@ export class ListPanel implements WebviewPanelSerializer {
 
   private attach(panel: WebviewPanel): void {
     const { webview } = panel;
-    const focus = (): void => this.refocus();
 
     // A window that shows no panel does not load what it needs.
     const bridge = import('./bridge').then(
       ({ Bridge }) =>
-        new Bridge({ ...this.setup, focus }, (message) => {
+        new Bridge(this.setup, (message) => {
           // A hidden page receives messages too, and a reloaded page asks for everything.
           void webview.postMessage(packMessage(message));
         }),

@@ -3,7 +3,7 @@ import { commands, env, type LogOutputChannel } from 'vscode';
 import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/messages/panel';
 import type { LargeReads } from '../common/largeReads';
-import { confirmed, openSetting } from '../common/notices';
+import { openSetting } from '../common/notices';
 import { showCopied } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import { openSection } from '../language/ruleLink';
@@ -40,10 +40,7 @@ export function createWorkbench(
     runCommand: async (command) => {
       await commands.executeCommand(command);
     },
-    confirm: (read, afterDialog) =>
-      read.fillsCache
-        ? confirmed(read.text, 'Fill the watch cache').finally(afterDialog)
-        : largeReads.confirm(read, afterDialog),
+    confirm: (read) => largeReads.confirm(read),
     openObject: ({ row, ...params }, token) =>
       objects.open(
         { ...params, key: row.key, reveal: false, ...(row.foundIn && { field: row.foundIn }) },

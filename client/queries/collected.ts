@@ -6,41 +6,37 @@ import type {
   ListColumns,
   ListDone,
   ListEvent,
-  ListTotal,
+  ListQuery,
   ListRow,
   RequestEntry,
-  ListQuery,
 } from '#protocol/model';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import { isOwnRead, listBytes } from '#protocol/costs/listCost';
+import { isOwnRead } from '#protocol/costs/listCost';
 import type { ServedPage } from '#protocol/costs/served';
 import { kindsDoneText } from '#protocol/wording/kindsText';
-import type { Result } from './resultText';
 
 /** A list may send a notice for every page. */
 const MAX_NOTICES = 20;
 
-export class Collected implements Result {
-  afterToken = false;
-  inOneNamespace = false;
+export class Collected {
+  /** Undefined if it was not run. */
+  query: ListQuery | undefined;
   columns: ListColumns | null = null;
-  limit = 0;
-  lists = 0;
+  /** Only the rows that are shown. */
   readonly rows: ListRow[] = [];
   rowCount = 0;
   /** The numbers of the list's requests so far, for its progress. */
   private readonly requests = new Set<number>();
-  bytes = 0;
+  /** Why the rows may not be those that the query's author means. */
   warnings: readonly string[] = [];
   notices: readonly string[] = [];
-  total: ListTotal | undefined;
+  run: ListDone | undefined;
   etcdCost: EtcdCost | undefined;
-  unreadable: ListDone['unreadable'] = [];
-  moreUnreadable = 0;
-  damage: string | undefined;
+  /** A sentence about what ended it early, or kept it from being run; empty for none. */
   ending = '';
   isRunning = true;
   arriving: Arriving | undefined;
+  /** Only for a list of every kind on a context: all its requests so far. */
   allKinds: ServedPage | undefined;
 
   /** Keeps at most `room` rows, and counts all. */
@@ -48,12 +44,6 @@ export class Collected implements Result {
     readonly title: string,
     private readonly room: number,
   ) {}
-
-  start({ continueToken, limit, namespace }: ListQuery): void {
-    this.inOneNamespace = namespace !== '';
-    this.afterToken = continueToken !== '';
-    this.limit = Number(limit);
-  }
 
   take(body: ListEvent['body']): void {
     switch (body.kind) {
@@ -83,23 +73,15 @@ export class Collected implements Result {
   }
 
   private count(request: RequestEntry): void {
-    // A single key has no pages.
-    if (request.endKey === null) this.limit = 0;
-
     // A stream is known to be refused only after it has started.
     if (isOwnRead(request)) this.requests.delete(request.n);
     else this.requests.add(request.n);
   }
 
   done(run: ListDone): void {
-    const { total, unreadable, skipped = 0, notes, revisionsNote, failure } = run;
-    this.total = total;
-    this.bytes = listBytes(run) ?? 0;
-    this.lists = run.pagesRead + (failure ? 1 : 0);
+    const { notes, revisionsNote, failure } = run;
+    this.run = run;
     this.notices = [revisionsNote ?? [], notes].flat().slice(0, MAX_NOTICES);
-    this.damage = run.damage;
-    this.unreadable = unreadable;
-    this.moreUnreadable = skipped - unreadable.length;
     this.end(failure?.sentence ?? '');
   }
 

@@ -1,13 +1,14 @@
 /** Rows and receipt of lists as one plain text. */
-import { arrivingText, type Arriving } from '#common/text/arrivingText';
+import { arrivingText } from '#common/text/arrivingText';
 import { cellText, truncate } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { rowCountText } from '#common/text/rows';
 import { asSentence, joined, upperFirst } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
 import { receiptLines, servedLines, type ListFacts } from '#protocol/wording/costText';
-import type { ListColumns, ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
-import { countingReadsText, type EtcdCost } from '#protocol/costs/etcdCost';
+import type { RunRecord } from '#protocol/model';
+import { listBytes } from '#protocol/costs/listCost';
+import { countingReadsText } from '#protocol/costs/etcdCost';
 import {
   allColumns,
   columnText,
@@ -15,7 +16,7 @@ import {
   withFoundInColumn,
   withoutSizeColumn,
 } from '#protocol/rows/columns';
-import { hasSkipped, isServed, kindsIn, type ServedPage } from '#protocol/costs/served';
+import { hasSkipped, isServed, kindsIn } from '#protocol/costs/served';
 import {
   allGapLines,
   coverageText,
@@ -25,6 +26,7 @@ import {
 } from '#protocol/wording/kindsText';
 import { planTexts, yourServerText } from '#protocol/wording/planLines';
 import { keptText, uncountedText } from '#protocol/wording/servedText';
+import type { Collected } from './collected';
 
 /** Maximum number of rows in one results document. */
 export const MAX_ROWS = 10_000;
@@ -33,57 +35,30 @@ const MAX_CELL_LENGTH = 100;
 /** Unreadable objects that are named. */
 const MAX_UNREADABLE = 100;
 
-/** The results of one list so far. */
-export interface Result extends ListFacts {
-  readonly title: string;
-  readonly columns: ListColumns | null;
-  readonly inOneNamespace: boolean;
-  /** Only the rows that are shown. */
-  readonly rows: readonly ListRow[];
-  /** The number of rows received. */
-  readonly rowCount: number;
-  /** Why the rows may not be those that the query's author means. */
-  readonly warnings?: readonly string[];
-  readonly notices: readonly string[];
-  readonly unreadable: readonly UnreadableEntry[];
-  readonly moreUnreadable: number;
-  readonly total: ListTotal | undefined;
-  readonly etcdCost?: EtcdCost | undefined;
-  /** A sentence about what ended it early, or kept it from being run; empty for none. */
-  readonly ending: string;
-  readonly isRunning: boolean;
-  readonly arriving?: Arriving | undefined;
-  /** Only for a list of every kind on a context: all its requests so far. */
-  readonly allKinds?: ServedPage | undefined;
-  readonly damage?: string | undefined;
-  /** The list started at a continue token. */
-  readonly afterToken: boolean;
-}
-
 /** Formats the results of queries as one document. Ages count up to `now`, in milliseconds since 1970. */
-export function resultsText(results: readonly Result[], now: number): string {
+export function resultsText(results: readonly Collected[], now: number): string {
   return results.map((result) => resultText(result, now)).join('\n\n');
 }
 
-function resultText(result: Result, now: number): string {
+function resultText(result: Collected, now: number): string {
   return [
     `### ${cellText(result.title)}`,
-    ...(result.warnings ?? []).map((warning) => `Warning: ${cellText(warning)}`),
+    ...result.warnings.map((warning) => `Warning: ${cellText(warning)}`),
     '',
     ...table(result, now),
     ...(result.rows.length > 0 ? [''] : []),
     rowsLine(result),
-    ...(result.damage === undefined ? [] : [`Warning: ${cellText(result.damage)}`]),
+    ...(result.run?.damage === undefined ? [] : [`Warning: ${cellText(result.run.damage)}`]),
     ...kindsLines(result),
     ...result.notices.map((notice) => `Note: ${cellText(notice)}`),
-    ...unreadableLines(result),
+    ...(result.run?.skipped ? unreadableLines(result.run) : []),
     ...(result.ending === '' ? [] : [cellText(result.ending)]),
     ...totalLines(result),
     '',
   ].join('\n');
 }
 
-function rowsLine(result: Result): string {
+function rowsLine(result: Collected): string {
   const { rows, rowCount } = result;
   const shown = rows.length === 0 ? 'none' : `only the first ${thousands(rows.length)}`;
   const more =
@@ -91,27 +66,28 @@ function rowsLine(result: Result): string {
   return joined([countText(result), more]);
 }
 
-function countText(result: Result): string {
-  const { rowCount, total, isRunning, arriving, afterToken, damage, allKinds } = result;
+function countText(result: Collected): string {
+  const { rowCount, run, query, isRunning, arriving, allKinds } = result;
   const rows = counted(rowCount, 'row');
   const progress = allKinds?.kinds ? kindsDoneText(allKinds.kinds) : arrivingText(arriving);
   if (isRunning) return joined([rows, 'running', progress]);
 
-  if (total === undefined || total.error !== undefined) {
+  if (run === undefined || run.total.error !== undefined) {
     return rowCount === 0 ? 'No result' : joined([rows, 'incomplete']);
   }
 
+  const { total, damage, skipped } = run;
   const kinds = kindsIn(total);
   if (kinds && rowCount === 0) return upperFirst(nothingFoundText(kinds));
 
   const remaining = total.continue === '' ? 0 : total.remainingItemCount;
-  const mayLackRows = damage !== undefined || hasSkipped(total) || result.unreadable.length > 0;
-  return rowCountText(rowCount, remaining, afterToken, mayLackRows);
+  const mayLackRows = damage !== undefined || hasSkipped(total) || skipped > 0;
+  return rowCountText(rowCount, remaining, Boolean(query?.continueToken), mayLackRows);
 }
 
 /** What a list of every kind has searched, and all that it has not. */
-function kindsLines({ total }: Result): string[] {
-  const kinds = kindsIn(total);
+function kindsLines({ run }: Collected): string[] {
+  const kinds = kindsIn(run?.total);
   if (kinds === undefined) return [];
 
   const coverage = `Note: ${asSentence(coverageText(kinds))}`;
@@ -121,11 +97,8 @@ function kindsLines({ total }: Result): string[] {
   return [`Warning: ${gapsHeadline(kinds)}.`, ...gaps, coverage];
 }
 
-function unreadableLines({ unreadable, moreUnreadable }: Result): string[] {
-  if (unreadable.length === 0) return [];
-
+function unreadableLines({ unreadable, skipped }: RunRecord): string[] {
   const named = unreadable.slice(0, MAX_UNREADABLE);
-  const skipped = unreadable.length + moreUnreadable;
   const rest = skipped - named.length;
   return [
     `Skipped ${counted(skipped, 'unreadable object')}:`,
@@ -134,10 +107,18 @@ function unreadableLines({ unreadable, moreUnreadable }: Result): string[] {
   ];
 }
 
-function totalLines(result: Result): string[] {
-  const { total } = result;
-  if (total === undefined) return [];
+function factsOf(run: RunRecord): ListFacts {
+  const { query, requests, pagesRead = 0, failure } = run;
 
+  // A single key has no pages.
+  const limit = requests.some(({ endKey }) => endKey === null) ? 0 : Number(query.limit);
+  return { limit, lists: pagesRead + (failure ? 1 : 0), bytes: listBytes(run) ?? 0 };
+}
+
+function totalLines(result: Collected): string[] {
+  if (result.run === undefined) return [];
+
+  const { total } = result.run;
   const lines = isServed(total)
     ? [
         ...servedLines(total, result.allKinds?.form),
@@ -145,12 +126,12 @@ function totalLines(result: Result): string[] {
         ...etcdCostLines(result),
         uncountedText(total),
       ]
-    : [...receiptLines(total, result), ...etcdCostLines(result)];
+    : [...receiptLines(total, factsOf(result.run)), ...etcdCostLines(result)];
   const token = total.continue === '' ? '' : `continue: ${total.continue}`;
   return [...lines, token].filter((line) => line !== '').map(cellText);
 }
 
-function etcdCostLines({ etcdCost }: Result): string[] {
+function etcdCostLines({ etcdCost }: Collected): string[] {
   if (etcdCost === undefined) return [];
 
   const reads = countingReadsText(etcdCost);
@@ -164,12 +145,12 @@ function etcdCostLines({ etcdCost }: Result): string[] {
 const NUMBER_COLUMNS = ['age', 'size', 'version'];
 
 /** The rows in the panel's default columns, without those that it adds only if it has room. */
-function table({ rows, columns, total, inOneNamespace, allKinds }: Result, now: number): string[] {
+function table({ rows, columns, run, query, allKinds }: Collected, now: number): string[] {
   if (rows.length === 0) return [];
 
-  const listed = allColumns(columns, isServed(total));
+  const listed = allColumns(columns, isServed(run?.total));
   const all = withFoundInColumn(allKinds ? withoutSizeColumn(listed) : listed);
-  const wanted = wantedColumns(all, rows, inOneNamespace);
+  const wanted = wantedColumns(all, rows, Boolean(query?.namespace));
   const shown = all.filter(({ id, isWide }) => wanted.includes(id) && !isWide);
   const cells = rows.map((row) =>
     shown.map((column) => truncate(columnText(column, row, now), MAX_CELL_LENGTH)),

@@ -5,6 +5,7 @@ import { wrapText } from '#common/text/wrapText';
 import type { Failure, FailureCode } from '#protocol/messages/errors';
 import { isStillOpen, type ConnectionHandle } from '#protocol/messages/handle';
 import type { ListDone } from '#protocol/model';
+import { listBytes } from '#protocol/costs/listCost';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
 import { queryCostLeaders, type LeadingLine } from '#protocol/costs/queryLeaders';
@@ -156,7 +157,7 @@ export class Sheet {
     collected: Collected,
   ): Promise<ListDone> {
     const { lists, token, handle } = this.parts;
-    collected.start(options.query);
+    collected.query = options.query;
     this.write();
     const done = await lists.run(
       { ...options, handle },
@@ -247,15 +248,18 @@ export class Sheet {
       const result = this.results[index];
       if (result === undefined) return { ...row, state: 'not run' };
 
-      const { total, etcdCost, bytes, ending } = result;
+      const { run, etcdCost, ending } = result;
       if (result.isRunning) return { ...row, state: 'running' };
 
       const state = this.states.get(index);
       if (state !== undefined) return { ...row, state };
-      if (!total || !request || ending !== '') return { ...row, state: 'stopped' };
+      if (!run || ending !== '') return { ...row, state: 'stopped' };
+
+      const { total } = run;
       if (lacksKinds(total)) return { ...row, state: 'incomplete' };
 
       const form = result.allKinds?.form;
+      const bytes = listBytes(run);
       const plan = etcdCost?.plan ?? measuredPlan({ total, state: 'done', bytes, form });
       return { ...row, state: 'done', plan, kept: total.returned };
     });

@@ -407,8 +407,7 @@ export const StoredView = record({ filter: text(), sort: v.nullable(GridSort) })
 export type StoredView = TypeOf<typeof StoredView>;
 
 /** How far a list is read: a number of pages, or to its end. */
-const Extent = v.union([whole(1, Number.MAX_SAFE_INTEGER), oneOf(['all'])]);
-export type Extent = TypeOf<typeof Extent>;
+export type Extent = number | 'all';
 
 /** Where the rows of a later revision begin. A revision is null until a list has said it. */
 const RevisionChange = record({
@@ -423,19 +422,9 @@ const RevisionChange = record({
 const PageEnd = record({ token: text(), rows: number });
 export type PageEnd = TypeOf<typeof PageEnd>;
 
-/** The members of a run that earlier releases did not store. */
-const newerMembers = {
-  /** The id of the request that read the run last. */
-  listId: text(200),
-  /** What to read in order to repeat the run. */
-  extent: Extent,
-  /** The LIST requests that gave a whole page. */
-  pagesRead: number,
-  notes: texts(Infinity),
-  snapshots: listOf(RevisionChange, Infinity),
-};
-
 const entryMembers = {
+  /** The id of the request that read the run last. */
+  listId: v.exactOptional(text(200)),
   /** When the run began, in milliseconds since 1970. */
   at: number,
   connection: text(),
@@ -448,6 +437,8 @@ const entryMembers = {
   follow: v.exactOptional(flag),
   /** The totals are those of several lists, each continuing the one before. */
   isContinued: v.exactOptional(flag),
+  /** The LIST requests that gave a whole page. Older entries lack it. */
+  pagesRead: v.exactOptional(number),
   /** Absent if the rows were neither filtered nor sorted. */
   view: v.exactOptional(StoredView),
   /** A long run keeps only its first and last requests. */
@@ -461,8 +452,10 @@ const entryMembers = {
   kind: v.exactOptional(KindNames),
   /** The listed resource with its group, whatever the query calls it. */
   resource: v.exactOptional(text()),
-  /** Unreadable objects that the run skipped; absent if none. */
+  /** Unreadable objects that the run skipped. */
   skipped: v.exactOptional(number),
+  notes: v.exactOptional(texts(Infinity)),
+  snapshots: v.exactOptional(listOf(RevisionChange, Infinity)),
   /** Says that the rows are of several revisions. */
   revisionsNote: v.exactOptional(text()),
   /** How the run ended, unless it came to the end of its extent. Its rows stay valid. */
@@ -470,14 +463,7 @@ const entryMembers = {
 };
 
 /** A run as it is stored, without values. `toRunRecord` opens it. */
-export const HistoryEntry = record({
-  ...entryMembers,
-  listId: v.exactOptional(newerMembers.listId),
-  extent: v.exactOptional(newerMembers.extent),
-  pagesRead: v.exactOptional(newerMembers.pagesRead),
-  notes: v.exactOptional(newerMembers.notes),
-  snapshots: v.exactOptional(newerMembers.snapshots),
-});
+export const HistoryEntry = record(entryMembers);
 export type HistoryEntry = TypeOf<typeof HistoryEntry>;
 
 /**
@@ -486,7 +472,14 @@ export type HistoryEntry = TypeOf<typeof HistoryEntry>;
  */
 export const RunRecord = record({
   ...entryMembers,
-  ...newerMembers,
+
+  // A stored run may lack these.
+  listId: text(200),
+  follow: flag,
+  isContinued: flag,
+  skipped: number,
+  notes: texts(Infinity),
+  snapshots: listOf(RevisionChange, Infinity),
 
   // The members below are never stored.
   /** Each page that had a continue token, in order. */

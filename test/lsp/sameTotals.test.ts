@@ -66,7 +66,7 @@ async function inQueryFile(client: Client, asked: ListQuery, follow: boolean) {
   });
   const lists = new Lists({ ...client, listEvents } as ListServer, () => Promise.resolve(true));
   const collected = new Collected('pods', 0);
-  collected.start(asked);
+  collected.query = asked;
   const done = await lists.run(
     { query: asked, follow, handle: takeHandle(await client.request('etcdList/status', null)) },
     (body) => {

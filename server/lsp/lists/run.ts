@@ -31,7 +31,6 @@ const PROGRESS_EVERY_MS = 500;
 export function registerRuns(router: Router, deps: RunDeps): void {
   const running = new Map<string, ListEventSender>();
   const costs = new EtcdCosts(deps);
-  const warningsOf = new WeakMap<OpenConnection, Set<string>>();
   router.handle('etcdList/etcdCost', ({ listId, hasChart }) => costs.workOut(listId, hasChart));
   deps.onTaken(({ listId, seq }) => running.get(listId)?.acknowledge(seq));
   router.handle('etcdList/list', async (params, { signal, connection }) => {
@@ -54,18 +53,14 @@ export function registerRuns(router: Router, deps: RunDeps): void {
     const ackSignal = params.acknowledged === true ? stop : undefined;
     const events = new ListEventSender(params.listId, deps.sendEvents, deps.clock, ackSignal);
     running.set(params.listId, events);
-    const shownWarnings = warningsOf.get(connection) ?? new Set();
-    warningsOf.set(connection, shownWarnings);
     const run: OpenRun = {
       params,
       connection,
       recorder,
       events,
       costs,
-      shownWarnings,
-      signal: stop,
       guard,
-      basis: costs.basisFor(params),
+      basis: costs.basisFor(params, connection),
       listed: keepForWatch(params, connection),
       reportRows: rowReporter(progress, deps.clock),
     };

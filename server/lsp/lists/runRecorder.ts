@@ -1,11 +1,11 @@
 /** Writes a run's record. Each list counts from zero, and this is the one place that adds them up. */
 import { addTotals } from '#protocol/costs/addTotals';
 import { isServed, type ServedPage } from '#protocol/costs/served';
+import { nothingRead } from '#protocol/costs/storedRun';
 import { FailureError } from '#protocol/messages/errors';
-import { listEnding, type Failure } from '#protocol/messages/failure';
+import type { Failure } from '#protocol/messages/failure';
 import { maxRequests } from '#protocol/messages/keptRequests';
 import type {
-  Extent,
   KindNames,
   ListParams,
   ListTotal,
@@ -20,40 +20,32 @@ import type {
 const MAX_UNREADABLE = 1000;
 
 type RunOrigin = Pick<RunRecord, 'at' | 'connection' | 'source'>;
-type Totals = Readonly<Record<'total' | 'complete', ListTotal | null>>;
-type Growing = 'requests' | 'pages' | 'notes' | 'tokens' | 'interrupted' | 'unreadable';
+type Growing<T> = T extends readonly (infer Item)[] ? Item[] : T;
 
-/** The members of a record that change while it is read. */
-type Draft = { -readonly [K in Growing]-?: NonNullable<RunRecord[K]>[number][] } & {
-  -readonly [K in 'resume' | 'snapshots' | 'pagesRead' | 'kind' | 'revisionsNote']: RunRecord[K];
-} & { bytes: number; skipped: number; total: ListTotal | null; complete: ListTotal | null };
+/** A record while it is read. */
+type Draft = { -readonly [K in keyof Omit<RunRecord, 'total'>]: Growing<RunRecord[K]> } & {
+  total: ListTotal | null;
+};
 
 const noToken = (): FailureError =>
   new FailureError({ code: 'badRequest', sentence: 'This run has no token to go on with.' });
 
 export class RunRecorder {
-  private readonly origin: RunOrigin;
   private readonly run: Draft;
   /** The totals of the lists before the one that is being read. */
-  private before: Totals = { total: null, complete: null };
+  private before: Pick<Draft, 'total' | 'complete'> = { total: null, complete: null };
   /** The requests of that list, up to its last whole page. */
   private wholeRequests = 0;
-  private isContinued = false;
-  private resource: string | undefined;
 
-  /** Throws `FailureError` if the run that `params` continues has no token to go on with. */
-  constructor(
-    private readonly params: ListParams,
-    origin: RunOrigin,
-  ) {
-    const { run: earlier, atLatest } = params.more ?? {};
+  /** Throws `FailureError` if the run that `more` continues has no token to go on with. */
+  constructor({ listId, query, follow, more }: ListParams, origin: RunOrigin) {
+    const empty = { ...nothingRead(), ...origin, bytes: 0, pagesRead: 0, total: null };
 
-    // A run keeps the name that its connection had when it began.
-    const { at, connection, source } = earlier ?? origin;
-    this.origin = { at, connection, ...(source && { source }) };
-    this.run = draftOf(earlier);
-    if (earlier && atLatest) this.goOnAtLatest(earlier);
-    else if (earlier) this.rewind(earlier);
+    // A run keeps its start, and the name that its connection had then.
+    const { failure: _, ...earlier } = structuredClone(more?.run ?? {}) as Partial<Draft>;
+    this.run = { ...empty, ...earlier, listId, query, follow };
+    if (more?.atLatest) this.goOnAtLatest(more.run);
+    else if (more) this.rewind(more.run);
   }
 
   /** The rows of an interrupted page are read again. Its cost still counts. */
@@ -90,7 +82,7 @@ export class RunRecorder {
     const { total, complete } = this.run;
     this.before = { total, complete };
     this.wholeRequests = 0;
-    this.isContinued = total !== null;
+    this.run.isContinued = total !== null;
   }
 
   /** Returns the request with its number in the run. */
@@ -104,7 +96,7 @@ export class RunRecorder {
   /** Like `addRequest`, for a request to an API server. */
   addServedPage(entry: ServedPage, isDone: boolean): ServedPage {
     const page = this.numbered(entry);
-    if (isDone) this.keep(this.run.pages, page);
+    if (isDone) this.keep((this.run.pages ??= []), page);
     return page;
   }
 
@@ -113,7 +105,7 @@ export class RunRecorder {
   }
 
   private keep<R extends { readonly bytes: number }>(requests: R[], request: R): void {
-    this.run.bytes += request.bytes;
+    this.run.bytes = (this.run.bytes ?? 0) + request.bytes;
 
     // Drop from the middle, to keep the first and the latest requests.
     if (requests.length >= maxRequests) requests.splice(maxRequests / 2, 1);
@@ -121,8 +113,8 @@ export class RunRecorder {
   }
 
   setResource(name: string, kind: KindNames | undefined): void {
-    this.resource = name;
-    this.run.kind = kind;
+    this.run.resource = name;
+    if (kind) this.run.kind = kind;
   }
 
   addNote(text: string, { isProgress, mixesRevisions }: NoticeLife = {}): void {
@@ -145,7 +137,7 @@ export class RunRecorder {
     const { run } = this;
     const { continue: token, returned: rows } = this.setTotals(listTotal, true);
     this.wholeRequests = listTotal.requests;
-    run.pagesRead++;
+    run.pagesRead = (run.pagesRead ?? 0) + 1;
     run.resume = token === '' ? null : { token, rows };
     if (run.resume) run.tokens.push(run.resume);
   }
@@ -162,7 +154,7 @@ export class RunRecorder {
 
   private setTotals(listTotal: ListTotal, isWhole: boolean): ListTotal {
     const { run, before } = this;
-    const { limit } = this.params.query;
+    const { limit } = run.query;
     const revision = listTotal.resourceVersion;
     run.snapshots = run.snapshots.map((each) => ({ ...each, revision: each.revision ?? revision }));
     if (isWhole) run.complete = addTotals(before.complete, listTotal, limit);
@@ -172,70 +164,9 @@ export class RunRecorder {
 
   /** The record of the ended run, which must have totals. */
   end(failure: Failure | undefined): RunRecord {
-    const { listId, query, follow } = this.params;
-    const { total, pages, kind, skipped, revisionsNote, ...run } = this.run;
+    const { total } = this.run;
     if (!total) throw new Error('a run without totals');
 
-    return {
-      listId,
-      ...this.origin,
-      query,
-      ...run,
-      total,
-      extent: this.extent(total, failure),
-      ...(follow && { follow }),
-      ...(this.isContinued && { isContinued: true }),
-      ...(pages.length > 0 && { pages }),
-      ...(kind && { kind }),
-      ...(this.resource && { resource: this.resource }),
-      ...(skipped > 0 && { skipped }),
-      ...(revisionsNote !== undefined && { revisionsNote }),
-      ...(failure && { failure }),
-    };
+    return { ...this.run, total, ...(failure && { failure }) };
   }
-
-  private extent(total: ListTotal, failure: Failure | undefined): Extent {
-    const { follow, query } = this.params;
-    const ending = listEnding(failure);
-
-    // Only Stop makes a list that was to be read to its end a shorter one.
-    if (follow && ending !== 'stopped') return 'all';
-    if (ending === 'done' && total.continue === '') return this.isContinued ? 'all' : 1;
-
-    // On its way to the end, a search through an API server does not fill its pages.
-    const filled = Math.ceil(total.returned / (Number(query.limit) || Infinity));
-    return Math.max(1, Math.min(this.run.pagesRead, query.contains ? filled : Infinity));
-  }
-}
-
-function draftOf(earlier: Partial<RunRecord> = {}): Draft {
-  const { requests = [], pages = [], notes = [], tokens = [], snapshots = [] } = earlier;
-  const {
-    interrupted = [],
-    unreadable = [],
-    total = null,
-    complete = null,
-    resume = null,
-  } = earlier;
-  const { bytes = 0, skipped = 0, pagesRead = 0, kind, revisionsNote } = earlier;
-  const lists = structuredClone({
-    requests,
-    pages,
-    notes,
-    tokens,
-    interrupted,
-    unreadable,
-  }) as Pick<Draft, Growing>;
-  return {
-    ...lists,
-    snapshots,
-    total,
-    complete,
-    resume,
-    bytes,
-    skipped,
-    pagesRead,
-    kind,
-    revisionsNote,
-  };
 }

@@ -16,36 +16,44 @@ export function toHistoryEntry(run: RunRecord): HistoryEntry {
   return v.parse(HistoryEntry, { ...run, notes: run.notes.slice(-MAX_STORED_NOTES) });
 }
 
+/** The members of a record before anything is read. */
+export const nothingRead = () => ({
+  isContinued: false,
+  requests: [],
+  skipped: 0,
+  notes: [],
+  snapshots: [],
+  tokens: [],
+  resume: null,
+  complete: null,
+  interrupted: [],
+  unreadable: [],
+});
+
 /** Opens a stored run, and fills in what its release did not store. It cannot go on, since it has no rows. */
 export function toRunRecord(entry: HistoryEntry): RunRecord {
   const { continue: token, returned: rows } = entry.total;
-  return {
-    listId: '',
-    extent: extentOf(entry),
-    pagesRead: 1,
-    notes: [],
-    snapshots: [],
-    ...withPlan(entry),
-    tokens: token === '' ? [] : [{ token, rows }],
-    resume: null,
-    complete: null,
-    interrupted: [],
-    unreadable: [],
-  };
+  const tokens = token === '' ? [] : [{ token, rows }];
+  return { ...nothingRead(), listId: '', follow: false, ...withPlan(entry), tokens };
 }
 
-/** Guesses from its rows how far a run of 1.9.0 or earlier was read. */
-function extentOf({ query, follow, isContinued, failure, total }: HistoryEntry): Extent {
+/** What to read in order to repeat a run. */
+export function extentOf(run: HistoryEntry): Extent {
+  const { query, follow, isContinued, failure, total, pagesRead } = run;
   const ending = listEnding(failure);
 
   // Only Stop makes a list that was to be read to its end a shorter one.
   if (follow && ending !== 'stopped') return 'all';
   if (ending === 'done' && total.continue === '') return isContinued ? 'all' : 1;
 
-  // A page that was interrupted does not count.
   const limit = Number(query.limit);
-  const pages = limit > 0 ? total.returned / limit : 1;
-  return Math.max(1, ending === 'done' ? Math.ceil(pages) : Math.floor(pages));
+  const filled = limit > 0 ? total.returned / limit : 1;
+
+  // Of a run of 1.9.0 or earlier, only the rows tell. A page that was interrupted does not count.
+  const pages = pagesRead ?? (ending === 'done' ? Math.ceil(filled) : Math.floor(filled));
+
+  // On its way to the end, a search through an API server does not fill its pages.
+  return Math.max(1, query.contains ? Math.min(pages, Math.ceil(filled)) : pages);
 }
 
 /** Gives a run that 1.6.0 or earlier stored a plan, from the figures that it has. */

@@ -13,6 +13,7 @@ import type {
   SelectorCompletions,
   SelectorPosition,
 } from '../queries/check';
+import type { ReadQuestion } from '../queries/unlimited';
 import type { KeptQuery } from '../queries/keptQuery';
 import type { PanelList } from '../queries/panelList';
 import type { CompareParams } from '../reports/compare';
@@ -184,10 +185,7 @@ export interface PanelRequests {
   /** Opens the page that compares ways to read. */
   compare: { params: CompareParams; result: null };
   /** Asks the user before a read of everything, or before a watch cache is filled. */
-  confirmUnlimited: {
-    params: WithHandle<{ text: string; resource: string; fillsCache?: boolean }>;
-    result: { readonly yes: boolean };
-  };
+  confirmUnlimited: { params: WithHandle<ReadQuestion>; result: { readonly yes: boolean } };
 }
 
 /** Host to page. */

@@ -1,6 +1,6 @@
 /** A list as the user has it in the panel. Whatever returns to a list, saves it or compares it takes all of it. */
 import type { SourceId } from '../connections/sources';
-import { toRunRecord } from '../costs/storedRun';
+import { extentOf } from '../costs/storedRun';
 import type { Extent, HistoryEntry, ListQuery, ListTotal, StoredView } from '../model';
 
 export type { Extent };
@@ -33,21 +33,15 @@ interface ListFacts extends Omit<PanelList, 'hasNewerRows'> {
   readonly total: ListTotal | null;
 }
 
-export function toPanelList({
-  source,
-  connection,
-  query,
-  extent,
-  view,
-  total,
-}: ListFacts): PanelList {
+export function toPanelList(facts: ListFacts): PanelList {
+  const { source, connection, query, extent, view, total } = facts;
   const read = total?.resourceVersion;
   const hasNewerRows = Boolean(read) && Number(read) !== Number(query.resourceVersion);
   return { source, connection, query, extent, view, hasNewerRows };
 }
 
 export const listOfEntry = (entry: HistoryEntry): PanelList =>
-  toPanelList({ source: null, view: PLAIN_VIEW, ...toRunRecord(entry) });
+  toPanelList({ source: null, view: PLAIN_VIEW, ...entry, extent: extentOf(entry) });
 
 /** The part of a view that may be stored. Undefined if the rows are neither filtered nor sorted. */
 export const storedView = ({ filter, sort }: RowView): StoredView | undefined =>

@@ -19,6 +19,7 @@ export interface ReadQuestion {
   readonly resource: string;
   /** It is about the rest of a run, and not about one large read. */
   readonly isRest?: boolean;
+  readonly fillsCache?: boolean;
 }
 
 export type ConfirmRead = (question: ReadQuestion) => Promise<boolean>;

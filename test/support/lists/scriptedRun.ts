@@ -23,7 +23,7 @@ export function listDone(
   const run = toRunRecord(entry);
   const whole = { complete: total, resume: run.tokens[0] ?? null };
   const skipped = given.unreadable && { skipped: given.unreadable.length };
-  return { ...run, ...(!failure && whole), ...skipped, ...given };
+  return { ...run, pagesRead: 1, ...(!failure && whole), ...skipped, ...given };
 }
 
 export class ScriptedRun {
@@ -88,7 +88,9 @@ export function scriptedAnswer(
   bodies: readonly ScriptedBody[],
   done: ListDone,
 ): { events: ListEvent[]; done: ListDone } {
-  const run = new ScriptedRun({ ...params, confirmed: false }, done);
+  const { at, connection, source } = done;
+  const origin = { at, connection, ...(source && { source }) };
+  const run = new ScriptedRun({ ...params, confirmed: false }, origin);
   run.beginList();
   const events = bodies.map((body, seq) => ({ listId: params.listId, seq, body: run.take(body) }));
   return { events, done: run.endList(done) };

@@ -8,7 +8,7 @@ import type { CostRow, ListEstimate, RowName } from '#protocol/costs/estimate';
 import type { ListQuery, TotalEntry } from '#protocol/model';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import { isServed } from '#protocol/costs/served';
-import { progressOf, type Run } from '../run/run';
+import { progressOf, recordedBytes, type Run } from '../run/run';
 
 export interface ComparedRun {
   readonly row: CostRow;
@@ -28,7 +28,7 @@ export function compareWithEstimate(
   const row = rowOf(estimate, run, run.total);
 
   // An older history entry has the bytes of the requests that it kept, and no sum.
-  const hasBytes = run.recordedBytes !== null || run.requests.length === run.total.requests;
+  const hasBytes = recordedBytes(run) !== undefined || run.requests.length === run.total.requests;
   const actual = actualCost(run.total, hasBytes ? progressOf(run).bytes : undefined);
   return row && { row, figures: compareWithReceipt(row, actual) };
 }

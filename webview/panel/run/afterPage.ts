@@ -16,7 +16,7 @@ import { listReads } from './runPages';
 
 /** The count of objects after `run.tokens[index]`, and then any paragraphs on its expiry. */
 export function afterPageTexts(run: Run, index: number): string[] {
-  const { complete: total, query, tokens, snapshots, pagesRead } = run;
+  const { complete: total, query, tokens, snapshots, pagesRead = 1 } = run;
   const rows = tokens[index]?.rows;
 
   // The pages of a later revision do not show what followed this token.

@@ -90,8 +90,7 @@ export const resourceNamesOf = (run: Run, resources: readonly ResourceEntry[]): 
 ];
 
 export function listSameResource(a: Run, b: Run, resources: readonly ResourceEntry[]): boolean {
-  const [first, second] = [a.record?.resource, b.record?.resource];
-  if (first && second) return first === second;
+  if (a.resource && b.resource) return a.resource === b.resource;
 
   // An older entry of the history knows only its kind.
   if (a.kind && b.kind) return a.kind.one === b.kind.one;

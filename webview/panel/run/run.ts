@@ -22,7 +22,7 @@ import type {
   ListRow,
   RunRecord,
 } from '#protocol/model';
-import { toRunRecord } from '#protocol/costs/storedRun';
+import { extentOf, nothingRead, toRunRecord } from '#protocol/costs/storedRun';
 import { listEnding, type ListEnding } from '#protocol/messages/failure';
 import { isOn, type WatchState } from '../watch/watchState';
 
@@ -42,27 +42,14 @@ export interface RunRequest extends RequestEntry, RequestDetails, LiveState {}
 
 export interface RunPage extends ServedPage, LiveState {}
 
-type Recorded = Pick<
-  RunRecord,
-  | 'extent'
-  | 'pagesRead'
-  | 'snapshots'
-  | 'tokens'
-  | 'resume'
-  | 'complete'
-  | 'interrupted'
-  | 'unreadable'
->;
+/** The members of a record that the panel has in another form. */
+type Replaced =
+  'source' | 'requests' | 'pages' | 'total' | 'bytes' | 'failure' | 'kind' | 'etcdCost';
 
-export interface Run extends Recorded {
+export interface Run extends Omit<RunRecord, Replaced> {
   /** The last record, to store or to hand back for more pages. Null until the run first ends. */
   readonly record: RunRecord | null;
-  /** The id of the list that is running or ran last. */
-  readonly listId: string;
-  /** When its first list began, in milliseconds since 1970. */
-  readonly at: number;
-  /** Name of the connection that was asked. */
-  readonly connection: string;
+  readonly extent: Extent;
   /** Rows of two connections are never one list. Null for a run from the history. */
   readonly connectionNumber: number | null;
   /** Null if unknown, as for an older entry of the history. */
@@ -74,9 +61,6 @@ export interface Run extends Recorded {
   readonly writeTime?: string | undefined;
   /** The list goes through an API server: it has `pages` and no `requests`. */
   readonly served: boolean;
-  /** As the user wrote it. The next page's token is in `total.continue`. */
-  readonly query: ListQuery;
-  readonly follow: boolean;
   /** Why its last list was started; absent for the first. */
   readonly cause?: RunCause;
   readonly phase: Phase;
@@ -95,15 +79,10 @@ export interface Run extends Recorded {
   readonly rowCount: number;
   /** The rows before the user last asked for more. */
   readonly rowsBefore: number;
-  readonly isContinued: boolean;
   /** Null until the first totals arrive. */
   readonly total: ListTotal | null;
-  readonly notices: readonly string[];
   /** What the running list reads besides its objects. */
   readonly progressNote?: string | undefined;
-  /** Says that the rows are of several revisions. */
-  readonly revisionsNote?: string | undefined;
-  readonly skipped: number;
   readonly failure: Failure | null;
   readonly commands: QueryCommands | null;
   /** Null until the server sends the columns. */
@@ -114,11 +93,8 @@ export interface Run extends Recorded {
   readonly otherRoots: readonly string[];
   /** A run of the history, or from before a reload: its rows were not kept. */
   readonly past: boolean;
-  /** What a past run was opened from. It is stored again as it was, without what `toRunRecord` guessed. */
+  /** What a past run was opened from. It is stored again as it was. */
   readonly entry?: HistoryEntry;
-  readonly sentBy?: HistoryEntry['sentBy'];
-  /** The record's bytes, without samples. Null while the run is read, and for an older entry of the history. */
-  readonly recordedBytes: number | null;
 }
 
 export function freshRun(
@@ -129,6 +105,7 @@ export function freshRun(
   connectionNumber: number | null = null,
 ): Run {
   return {
+    ...nothingRead(),
     record: null,
     listId,
     at: 0,
@@ -139,63 +116,38 @@ export function freshRun(
     query,
     follow,
     extent: follow ? 'all' : 1,
-    pagesRead: 0,
     phase: 'running',
     nextSeq: 0,
     lost: 0,
-    requests: [],
     pages: [],
     requestOffset: 0,
     rowChunks: [],
     rowCount: 0,
-    snapshots: [],
     rowsBefore: 0,
-    isContinued: false,
     total: null,
-    complete: null,
-    interrupted: [],
-    resume: null,
-    tokens: [],
-    notices: [],
-    unreadable: [],
-    skipped: 0,
     failure: null,
     commands: null,
     columns: null,
     kind: null,
     otherRoots: [],
     past: false,
-    recordedBytes: null,
   };
 }
 
 /** Shows a record. The run keeps its rows, all its requests, and the present name of its source. */
 export function withRecord(run: Run, record: RunRecord): Run {
-  const { at, total, extent, pagesRead, snapshots, tokens, resume, complete, interrupted } = record;
-  const { unreadable, revisionsNote, skipped = 0, isContinued = false, failure = null } = record;
-  const phase = listEnding(failure);
+  const { listId, connection, source, query, requests, pages } = run;
+  const own = { listId, connection, source, query, requests, pages };
+  const phase = listEnding(record.failure);
   return {
     ...run,
+    ...record,
+    ...own,
     record,
-    at,
     phase,
-    failure: phase === 'failed' ? failure : null,
-    served: isServed(total),
-    total,
-    extent,
-    isContinued,
-    pagesRead,
-    snapshots,
-    tokens,
-    resume,
-    complete,
-    interrupted,
-    unreadable,
-    skipped,
-    notices: record.notes,
-    revisionsNote,
-    kind: record.kind ?? run.kind,
-    recordedBytes: listBytes(record) ?? null,
+    failure: phase === 'failed' ? (record.failure ?? null) : null,
+    served: isServed(record.total),
+    extent: extentOf(record),
   };
 }
 
@@ -246,7 +198,6 @@ export function continuedRun(before: Run, { listId, extent, cause }: Continuatio
     rowCount: rows,
     rowsBefore: rows,
     isContinued: true,
-    recordedBytes: null,
     failure: null,
     commands: null,
   };
@@ -319,16 +270,14 @@ export function canResume(run: Run): boolean {
 /** Shows a stored run. */
 export function pastRun(entry: HistoryEntry): Run {
   const record = toRunRecord(entry);
-  const { query, connection, source = null, follow = false, requests, pages = [] } = record;
+  const { query, connection, source = null, follow, requests, pages = [] } = record;
   return {
     ...withRecord(freshRun('', query, follow, connection), record),
     source,
     requests: requests.map((request) => ({ ...request, ended: true })),
     pages: pages.map((page) => ({ ...page, ended: true })),
-    etcdCost: record.etcdCost,
     past: true,
     entry,
-    sentBy: record.sentBy,
   };
 }
 
@@ -407,6 +356,10 @@ const countingOperations: ReadonlySet<string> = new Set([
   'getCurrentResourceVersion',
 ]);
 
+/** The record's bytes, without samples. Undefined while the run is read, and for an older entry of the history. */
+export const recordedBytes = (run: Run): number | undefined =>
+  run.record && !isRunning(run) ? listBytes(run.record) : undefined;
+
 /** What the list has cost, without our own reads. */
 export interface RunProgress {
   readonly requests: number;
@@ -436,7 +389,7 @@ export function progressOf(run: Run): RunProgress {
     requests: listsEveryKind(run) ? (run.pages[0]?.n ?? 0) : requests.length,
     fetched,
     returned: run.past ? (run.total?.returned ?? 0) : run.rowCount,
-    bytes: run.recordedBytes ?? size,
+    bytes: recordedBytes(run) ?? size,
     durationMs,
   };
 }

@@ -65,7 +65,7 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       else if (body.mixesRevisions) draft.revisionsNote = body.text;
 
       // Each page may bring the same warning of the API server.
-      else draft.notices = [...new Set([...draft.notices, body.text])];
+      else draft.notes = [...new Set([...draft.notes, body.text])];
   }
 }
 
@@ -115,7 +115,7 @@ function ended(run: Run, failure: Failure | undefined): Run {
     failure: cancelled ? null : (failure ?? null),
     progressNote: undefined,
     ...(failure && { etcdCost: undefined, isWorkingOut: false }),
-    notices: reason.length > 0 ? [...run.notices, ...reason] : run.notices,
+    notes: [...run.notes, ...reason],
     requests: run.requests.map(asEnded),
     pages: run.pages.map(asEnded),
   };

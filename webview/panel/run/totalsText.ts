@@ -55,12 +55,7 @@ export function rowsText(run: Run): string {
     ]);
   }
 
-  if (run.phase === 'stopped') {
-    // Stop can come between a match and the sending of its row.
-    const unsent = (run.total?.returned ?? 0) - count;
-    return `${rows} · stopped${unsent > 0 ? ` before ${thousands(unsent)} more arrived` : ''}`;
-  }
-
+  if (run.phase === 'stopped') return `${rows} · stopped`;
   if (run.failure) return count === 0 ? 'No rows: the list failed' : `${rows} before the error`;
 
   const { query, total } = run;

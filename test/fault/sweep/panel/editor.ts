@@ -179,7 +179,7 @@ export class Editor {
       compare: (params) => Promise.resolve(void this.compared.push(params)),
       confirm: confirmRead,
     };
-    const setup = { ...shared, status, connections, log: ignore, focus: ignore };
+    const setup = { ...shared, status, connections, log: ignore };
     const bridge = new Bridge({ ...setup, workbench: workbench as Workbench }, (message) =>
       this.page.rpc.receive(throughJson(message)),
     );

@@ -27,8 +27,8 @@ export function expectOneRecord({ state: { run, history } }: Editor): void {
   // A watch that lists again brings back the pages from before a 410, which History has seen.
   if (inHistory.record?.listId === run.listId) {
     expect(shown(inHistory), 'the run in History').toEqual(shown(run));
-    expect(run.notices).toEqual(expect.arrayContaining([...inHistory.notices]));
-    expect(inHistory.notices).toEqual(run.record.notes);
+    expect(run.notes).toEqual(expect.arrayContaining([...inHistory.notes]));
+    expect(inHistory.notes).toEqual(run.record.notes);
   } else expect(inHistory.failure?.status).toBe(410);
 
   if (run.failure) return;

@@ -7,7 +7,7 @@ vi.mock('vscode', () => import('#test/vscode/fake'));
 
 it('asks once for each connection and resource, and again after a no', async () => {
   let open = handle;
-  const reads = new LargeReads();
+  const reads = new LargeReads(vi.fn());
   const ask = async (resource: string, answer?: string) => {
     window.showWarningMessage.mockReset().mockResolvedValue(answer);
     const isAgreed = await reads.confirm({ text: 'Read 52 MB?', resource, handle: open });
@@ -22,19 +22,28 @@ it('asks once for each connection and resource, and again after a no', async () 
 });
 
 it('remembers a yes to the rest of a run as well', async () => {
-  const reads = new LargeReads();
+  const reads = new LargeReads(vi.fn());
   const read = { text: 'Read the rest?', resource: 'pods', handle };
   window.showWarningMessage.mockResolvedValueOnce('Read the rest');
   expect(await reads.confirm({ ...read, isRest: true })).toBe(true);
   expect(await reads.confirm(read)).toBe(true);
 });
 
+it('asks each time before a watch cache is filled', async () => {
+  const reads = new LargeReads(vi.fn());
+  const read = { text: 'Fill it?', resource: 'pods', handle, fillsCache: true };
+  window.showWarningMessage.mockResolvedValueOnce('Fill the watch cache');
+  expect(await reads.confirm(read)).toBe(true);
+  window.showWarningMessage.mockResolvedValueOnce(undefined);
+  expect(await reads.confirm(read)).toBe(false);
+});
+
 it('calls afterDialog only when it has shown a dialog', async () => {
-  const reads = new LargeReads();
   const afterDialog = vi.fn();
+  const reads = new LargeReads(afterDialog);
   for (const answer of [undefined, 'Read everything', 'not asked']) {
     window.showWarningMessage.mockResolvedValue(answer);
-    await reads.confirm({ text: 'Read 52 MB?', resource: 'pods', handle }, afterDialog);
+    await reads.confirm({ text: 'Read 52 MB?', resource: 'pods', handle });
   }
   expect(afterDialog).toHaveBeenCalledTimes(2);
 });

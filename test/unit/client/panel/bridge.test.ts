@@ -261,31 +261,6 @@ describe('Bridge', () => {
     expect(log).not.toHaveBeenCalled();
   });
 
-  it('returns the focus after a modal dialog, unless the panel has closed', async () => {
-    const { ask, focus, common, bridge } = await setup(new FakeServer({}));
-    await ask('confirmUnlimited', { handle, text: 'All of it?', resource: 'pods' });
-    expect(focus).toHaveBeenCalledOnce();
-    bridge.dispose();
-    const [, afterDialog] = vi.spyOn(common.workbench, 'confirm').mock.lastCall ?? [];
-    expect(afterDialog).toBeDefined();
-    afterDialog?.();
-    expect(focus).toHaveBeenCalledOnce();
-  });
-
-  it('leaves the focus alone after a request that shows no modal dialog', async () => {
-    const { ask, focus, common } = await setup(new FakeServer({}));
-    await ask('export', { format: 'csv', text: '', suggestedName: 'a.csv' });
-    await ask('saveQuery', { text: 'list pods' });
-    await ask('chooseConnection', null);
-    await ask('openSnapshot', null);
-    // The connection does not exist, and nobody answers the prompts.
-    await expect(ask('connect', { source: { kind: 'etcd', id: 'unknown' } })).rejects.toThrow();
-    await expect(ask('addConnection', null)).rejects.toThrow();
-    vi.spyOn(common.workbench, 'confirm').mockResolvedValue(true);
-    await ask('confirmUnlimited', { handle, text: 'All of it?', resource: 'pods' });
-    expect(focus).not.toHaveBeenCalled();
-  });
-
   it('opens the workspace trust of VS Code', async () => {
     const { ask, common } = await setup(new FakeServer({}));
     const runCommand = vi.spyOn(common.workbench, 'runCommand');

@@ -137,15 +137,15 @@ describe('ListPanel', () => {
     );
   });
 
-  it('takes the focus back after a question, unless another editor is in front', async () => {
-    const { panel } = open(new FakeServer({}));
-    panel.ask(0, 'ready', null);
-    panel.ask(1, 'confirmUnlimited', { text: '?' });
-    await expect.poll(() => panel.posted).toHaveLength(2);
+  it('takes the focus back after a question, unless it is behind another editor or closed', () => {
+    const { panel, listPanel } = open(new FakeServer({}));
+    listPanel.refocus();
     expect(panel.reveal.mock.calls).toEqual([[undefined, false]]);
     panel.active = false;
-    panel.ask(2, 'confirmUnlimited', { text: '?' });
-    await expect.poll(() => panel.posted).toHaveLength(3);
+    listPanel.refocus();
+    panel.active = true;
+    panel.dispose();
+    listPanel.refocus();
     expect(panel.reveal).toHaveBeenCalledOnce();
   });
 

@@ -43,9 +43,7 @@ export function surroundings(server: FakeServer) {
     openSetting: vi.fn(() => Promise.resolve()),
     openSection: vi.fn(() => Promise.resolve()),
     runCommand: vi.fn(() => Promise.resolve()),
-    confirm: vi.fn<Workbench['confirm']>((_params, afterDialog) =>
-      Promise.resolve(true).finally(afterDialog),
-    ),
+    confirm: vi.fn(() => Promise.resolve(true)),
     showRecovery: vi.fn(() => Promise.resolve()),
     showHistory: vi.fn(() => Promise.resolve()),
     openObject: vi.fn(() => Promise.resolve()),
@@ -61,12 +59,11 @@ export function surroundings(server: FakeServer) {
     isBusy: () => false,
   } as unknown as ConstructorParameters<typeof Connections>[0]);
   const log = vi.fn<(line: string) => void>();
-  const focus = vi.fn<() => void>();
   const everywhere = new FakeMemory();
   const shared = { lsp, status, connections, memory, everywhere };
-  const common: BridgeSetup = { ...shared, workbench, log, focus };
+  const common: BridgeSetup = { ...shared, workbench, log };
   const history = new History(memory);
-  return { history, common, focus, lsp, lives, notified, status, workbench, log };
+  return { history, common, lsp, lives, notified, status, workbench, log };
 }
 
 const notifications: readonly (keyof PanelNotifications)[] = [

@@ -130,7 +130,7 @@ const now = Date.parse('2026-11-30T02:00:00Z');
 
 function collected(title = 'first · pods · demo') {
   const all = new Collected(title, MAX_ROWS);
-  all.start({ ...request().query, limit: '100' });
+  all.query = { ...request().query, limit: '100' };
   return { all, text: () => resultsText([all], now) };
 }
 
@@ -176,7 +176,7 @@ continue: eyJ2
     ],
   ])("shows the panel's default columns of %j", (headers, cells, shown) => {
     const { all, text } = collected();
-    all.start({ ...query, namespace: 'web' });
+    all.query = { ...query, namespace: 'web' };
     all.take({ kind: 'columns', columns: { resource: 'any', headers, wide: ['IP'] } });
     all.take({ kind: 'rows', rows: [{ ...row('a'), cells }] });
     expect(text()).toMatch(shown);
@@ -200,8 +200,7 @@ continue: eyJ2
       expect(text()).not.toContain('fixed pages');
     }
     const { all, text } = collected();
-    all.take({ kind: 'request', done: true, request: { n: 1, bytes: 9, endKey: null } } as never);
-    all.done(done({ total }));
+    all.done(done({ total, requests: [{ n: 1, bytes: 9, endKey: null } as never] }));
     expect(text()).not.toContain('fixed pages');
   });
 

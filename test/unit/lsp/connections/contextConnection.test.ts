@@ -175,11 +175,15 @@ it.each([true, false])(
     state.holdsEventsFrom = 600;
     state.onHold = () => stop.cancel();
     let run = await listOnAnySource(client, events, { listId: 'a', follow: true }, stop.token);
-    expect(run).toMatchObject({ failure: { code: 'cancelled' }, extent: 3, resume: { rows: 600 } });
+    expect(run).toMatchObject({
+      failure: { code: 'cancelled' },
+      pagesRead: 3,
+      resume: { rows: 600 },
+    });
 
     state.holdsEventsFrom = Infinity;
     run = await listOnAnySource(client, events, { listId: 'b', follow, pages: 9, more: { run } });
-    expect(run).toMatchObject({ extent: 'all', pagesRead: 5, total: { returned: 1000 } });
+    expect(run).toMatchObject({ resume: null, pagesRead: 5, total: { returned: 1000 } });
     expect((await planOf('b'))?.yours?.lane).toEqual((await planOf('list'))?.yours?.lane);
     expect((await planOf('b'))?.yours?.lane).toMatchObject({ is: 'exact', work: { keys: 1000 } });
   },

@@ -88,18 +88,18 @@ describe.each([
     const { run } = declined;
     expect(run).toMatchObject({
       failure: { code: 'cancelled', isDeclined: true },
-      extent: 3,
+      pagesRead: 3,
       total: { requests: 3 },
     });
 
     const how = { asks: true, follow: true, more: { run } };
     const whole = await listOnAnySource(client, { ...MAPS, limit: '7' }, how);
-    expect(whole).toMatchObject({ extent: 'all', total: { requests: 6, returned: 36 } });
+    expect(whole).toMatchObject({ follow: true, total: { requests: 6, returned: 36 } });
     expect(whole.failure).toBeUndefined();
 
     const agreed = await answer(client, true, { limit: '7' }, { pages: 5 });
     expect(agreed.questions).toHaveLength(1);
-    expect(agreed.run).toMatchObject({ extent: 5, total: { requests: 5, returned: 35 } });
+    expect(agreed.run).toMatchObject({ pagesRead: 5, total: { requests: 5, returned: 35 } });
   });
 
   it('does not call the pages that it adds to a run all that was read so far', async () => {

@@ -1,7 +1,7 @@
 /** The record of a run. `test/webview/pure/run/run.test.ts` has how it goes on after Stop and 410 Gone. */
 import { expect, it } from 'vitest';
 import { RunRecorder } from '#lsp/lists/runRecorder';
-import { toHistoryEntry, toRunRecord } from '#protocol/costs/storedRun';
+import { extentOf, toHistoryEntry, toRunRecord } from '#protocol/costs/storedRun';
 import { maxRequests } from '#protocol/messages/keptRequests';
 import type { ListParams, RequestEntry } from '#protocol/model';
 import { query, total } from '../../client/support';
@@ -46,12 +46,11 @@ it('keeps the time, the name, the notes and the skipped objects of a run that go
   const first = read(recorder());
   const second = read(recorder({ more: { run: first } }, 2));
   const notes = { notes: ['of each page'], revisionsNote: 'mixed' };
-  const kept = { at: 1, connection: 'at 1', skipped: 2, extent: 2, isContinued: true, ...notes };
-  expect(first).not.toHaveProperty('isContinued');
+  const kept = { at: 1, connection: 'at 1', skipped: 2, pagesRead: 2, isContinued: true, ...notes };
+  expect(first.isContinued).toBe(false);
   expect(second).toMatchObject(kept);
   expect(toRunRecord(toHistoryEntry(second))).toMatchObject({
     ...kept,
-    pagesRead: 2,
     unreadable: [],
   });
 });
@@ -70,7 +69,7 @@ it.each([
 ])('repeats three stopped pages with few rows and the text %j as %i', (contains, extent) => {
   const run = recorder({ follow: true, query: { ...query, limit: '100', contains } });
   for (const token of ['A', 'B', 'C']) run.endPage({ ...total, returned: 7, continue: token });
-  expect(run.end(stopped).extent).toBe(extent);
+  expect(extentOf(run.end(stopped))).toBe(extent);
 });
 
 it('stores only the last notes of a run that has one for each page', () => {

@@ -1,7 +1,7 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, list, query, refusalOf, useServer } from '#test/processes/lspClient';
+import { connectTo, list, query, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 import { waitFor } from '#test/waitFor';
 
 const server = useServer();
@@ -24,6 +24,25 @@ async function connected() {
   };
   return { client, stall };
 }
+
+it('counts only the rows that it has sent, if Stop comes within a page', async () => {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  for (let i = 1000; i < 7000; i++) {
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'web', name: `a-${i}` } };
+    etcd.store.put(Buffer.from(`/registry/pods/web/a-${i}`), Buffer.from(JSON.stringify(pod)));
+  }
+  const client = await server.start();
+  await connectTo(client, etcd.endpoint);
+
+  // No batch is acknowledged, so the list cannot end before it is stopped.
+  const stop = new CancellationTokenSource();
+  const listing = list(client, { limit: '6000' }, { acknowledged: true }, stop.token);
+  await waitFor(() => rowsOf(client).length > 0);
+  stop.cancel();
+  const { total, failure } = await listing;
+  expect([failure?.code, total.returned]).toEqual(['cancelled', rowsOf(client).length]);
+});
 
 it('cancels the etcd call when a stalled measure is cancelled', async () => {
   const { client, stall } = await connected();

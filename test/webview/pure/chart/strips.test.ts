@@ -26,13 +26,6 @@ function runOf(requests: readonly Partial<RunRequest>[], over: Partial<Run> = {}
   return { ...run, record: run.total && data.done({ total: run.total, requests: run.requests }) };
 }
 
-it('says how many matches of a stopped list have no row', () => {
-  const total = data.total({ returned: 15 });
-  const footer = (rowCount: number) => rowsText(runOf([{}], { phase: 'stopped', rowCount, total }));
-  expect(footer(10)).toBe('10 rows · stopped before 5 more arrived');
-  expect(footer(15)).toBe('15 rows · stopped');
-});
-
 describe('the strip of keys', () => {
   const twoPages = [
     { counted: 1000 },

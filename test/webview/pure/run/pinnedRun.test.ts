@@ -182,7 +182,7 @@ it.each([
   ['clusters.west.example.org', false],
 ])('compares a pin of clusters.east.example.org with %s: %s', (other, isSame) => {
   const kind = { one: 'Cluster', many: 'Clusters' };
-  const runOf = (resource: string) => ({ ...started, kind, record: data.done({ resource }) });
+  const runOf = (resource: string) => ({ ...started, kind, resource });
   expect(listSameResource(runOf('clusters.east.example.org'), runOf(other), [])).toBe(isSame);
 });
 

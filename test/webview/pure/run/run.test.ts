@@ -53,7 +53,7 @@ describe('afterEvents', () => {
       [1, true],
       [2, false],
     ]);
-    expect(run).toMatchObject({ lost: 1, nextSeq: 6, rowCount: 2, notices: ['once'] });
+    expect(run).toMatchObject({ lost: 1, nextSeq: 6, rowCount: 2, notes: ['once'] });
   });
 
   it('appends rows and requests in order', () => {
@@ -348,9 +348,9 @@ describe('the end of a list', () => {
 
   it('gives the reason for a cancellation unless the user pressed Stop', () => {
     const failure = { code: 'cancelled', sentence: 'The connection was closed.' } as const;
-    expect(afterRefusal(fresh(), 'a', failure).notices).toEqual([failure.sentence]);
+    expect(afterRefusal(fresh(), 'a', failure).notes).toEqual([failure.sentence]);
     const stopping: Run = { ...fresh(), phase: 'stopping' };
-    expect(afterRefusal(stopping, 'a', failure).notices).toEqual([]);
+    expect(afterRefusal(stopping, 'a', failure).notes).toEqual([]);
   });
 
   it('of an older list does not end the newer one', () => {
@@ -493,17 +493,17 @@ it('drops a note of progress when the list ends, and keeps the other notes', () 
     event(0, { kind: 'notice', text: 'reading', isProgress: true }),
     event(1, { kind: 'notice', text: 'found' }),
   ]);
-  expect(run).toMatchObject({ progressNote: 'reading', notices: ['found'] });
+  expect(run).toMatchObject({ progressNote: 'reading', notes: ['found'] });
   const ended = afterRefusal(run, 'a', { code: 'etcd', sentence: 'Gone.' });
-  expect(ended).toMatchObject({ progressNote: undefined, notices: ['found'] });
+  expect(ended).toMatchObject({ progressNote: undefined, notes: ['found'] });
 });
 
 it('keeps the note on mixed revisions apart, so that a watch can end it', () => {
   const notice = event(0, { kind: 'notice', text: 'mixed', mixesRevisions: true });
-  expect(afterEvents(fresh(), [notice])).toMatchObject({ revisionsNote: 'mixed', notices: [] });
+  expect(afterEvents(fresh(), [notice])).toMatchObject({ revisionsNote: 'mixed', notes: [] });
 });
 
 it('shows a note once, although each page brings it', () => {
-  const notices = [0, 1].map((seq) => event(seq, { kind: 'notice', text: 'old' }));
-  expect(afterEvents(fresh(), notices).notices).toEqual(['old']);
+  const notes = [0, 1].map((seq) => event(seq, { kind: 'notice', text: 'old' }));
+  expect(afterEvents(fresh(), notes).notes).toEqual(['old']);
 });

@@ -144,7 +144,7 @@ describe('a reload', () => {
   it('keeps the note on mixed revisions, but no other, since that may name a key', () => {
     const mixed = { kind: 'notice', text: 'mixed', mixesRevisions: true } as const;
     const state = stateOf(ran([mixed, { kind: 'notice', text: 'PRIVATE' }], data.done()));
-    expect(state.run?.notices).toEqual(['PRIVATE']);
+    expect(state.run?.notes).toEqual(['PRIVATE']);
     expect(JSON.stringify(savedState(state))).not.toContain('PRIVATE');
     expect(reload(state).run?.revisionsNote).toBe('mixed');
   });

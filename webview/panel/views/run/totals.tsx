@@ -118,7 +118,7 @@ function noteActions(run: Run, controller: Controller): readonly Action[] {
 }
 
 function notesOf(
-  { notices, progressNote, lost, unreadable, skipped }: Run,
+  { notes, progressNote, lost, unreadable, skipped }: Run,
   controller: Controller,
 ): VNode {
   const skippedText = `Skipped ${counted(skipped, 'unreadable object')}`;
@@ -126,7 +126,7 @@ function notesOf(
   return (
     <>
       {progressNote && <p>{progressNote}</p>}
-      {notices.flatMap((text) => [
+      {notes.flatMap((text) => [
         <p>{text}</p>,
         <Buttons actions={settingActions(controller, text)} />,
       ])}
