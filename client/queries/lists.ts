@@ -76,10 +76,10 @@ export class Lists {
       const own = events.filter((event) => event.listId === listId);
       for (const { body } of own) hear(body);
       const seq = own.at(-1)?.seq;
+      if (seq === undefined) return;
 
       // A server that is gone has no list that waits.
-      if (seq !== undefined)
-        server.notify('etcdList/taken', { listId, seq }).catch(() => undefined);
+      server.notify('etcdList/taken', { listId, seq }).catch(() => undefined);
     });
     const how = { acknowledged: true, silent: true, cells: true, asks: true };
     try {

@@ -84,8 +84,7 @@ export class ReadGuard {
       if (!isAgreed && !this.signal.aborted) this.declined.abort();
     }
 
-    if (this.signal.aborted)
-      throw new StoreError({ code: 'cancelled', message: 'context canceled' });
+    if (signal.aborted) throw new StoreError({ code: 'cancelled', message: 'context canceled' });
   }
 
   private get question(): string {
