@@ -332,7 +332,6 @@ describe('data stored by a released version', () => {
       source: { kind: 'etcd', id: 'prod', address: 'a1' },
       listId: 'list-1',
       resource: 'pods',
-      extent: 3,
       pagesRead: 2,
       notes: ['A note.'],
       revisionsNote: 'Of two revisions.',

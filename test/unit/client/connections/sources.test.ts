@@ -92,6 +92,9 @@ it('opens a snapshot with the chosen keys and its root, and keeps them', async (
   await connections.open(snapshot);
   const withKeys = { params: { root: '/other', encryptionConfig: '/keys.yaml' } };
   expect(lsp.asked).toMatchObject([{ params: { root: '/other' } }, withKeys, withKeys]);
+
+  // The assistant's tools open the snapshot with these.
+  expect(await connections.detailsOf(snapshot)).toMatchObject(withKeys.params);
 });
 
 it('says once that a data file has no checksum, and not again after a restart', async () => {

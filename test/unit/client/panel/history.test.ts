@@ -71,6 +71,14 @@ describe('History', () => {
     expect(history.entries()).toEqual([longer, entry(2)]);
   });
 
+  it('gives a filter only to the run that has it', async () => {
+    const history = new History(new FakeMemory());
+    for (const at of [1, 2]) await history.add({ ...entry(at), listId: `list-${at}` });
+    const view = { filter: 'web', sort: null };
+    await history.update('list-1', { view });
+    expect(history.entries().map((each) => each.view)).toEqual([undefined, view]);
+  });
+
   it('ignores stored values that are not runs', () => {
     const memory = new FakeMemory();
     memory.values.set('etcdList.history', [null, 1, {}, { at: 1 }, entry(1)]);
