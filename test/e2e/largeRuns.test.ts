@@ -9,7 +9,9 @@ import { until } from './support/waiting';
 
 /** Each has 0.2 MB, so they are 26 MB in all. */
 const MAPS = 130;
-const files = { 'maps.etcdlist': 'kubectl get configmaps -n shop --chunk-size=10\n' };
+const files = {
+  'maps.etcdlist': 'kubectl get configmaps -n shop --chunk-size=10\nkubectl get pods -A\n',
+};
 
 function configMap(i: number): [string, string] {
   const metadata = { name: `map-${100 + i}`, namespace: 'shop' };
@@ -66,9 +68,9 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
     it('asks in a query file, and keeps the rows after a no', async () => {
       const code = workbench();
       await code.openFile('maps.etcdlist');
-      await code.page.locator('.codelens-decoration a', { hasText: 'Run all' }).click();
+      await code.page.locator('.codelens-decoration a', { hasText: 'Run all' }).first().click();
       await answer(/^Read 20 MB for 100 ConfigMaps so far, with 30 more/, 'Cancel', 'query file');
-      await pageSays(code, 'results.txt', /stopped/);
+      await pageSays(code, 'results.txt', /stopped/i);
       await code.screenshot('query file after a no');
       await code.palette('View: Close All Editors');
       panel = await ListPanel.open(code);
@@ -102,10 +104,8 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.follow('Fetch all pages');
       await panel.footerSays(/^130 rows · complete/);
       await panel.planSays(/^130 ConfigMaps from 130 keys/);
-      await panel.totals
-        .getByText(/in cache/)
-        .first()
-        .waitFor();
+      const keysOfServer = panel.totals.locator('.lane-keys').first();
+      await keysOfServer.filter({ hasNotText: /unknown|…/ }).waitFor();
       const plan = await panel.planText();
       await code.screenshot('gone on');
       await showNewestOfHistory();
