@@ -1,10 +1,10 @@
-/** Objects that a finalizer holds, and a namespace that was made again, on a real etcd. */
+/** Objects that a finalizer holds, a namespace that was made again, and a deleted CRD, on a real etcd. */
 import { afterAll, describe, expect, it } from 'vitest';
 import { etcdMissing, startEtcd, type RunningEtcd } from '#test/etcd/etcdServer';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { expand, rowMenu } from './support/explorer';
+import { expand, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { editorShows } from './support/parts';
+import { editorShows, pageSays } from './support/parts';
 
 const NAMESPACE = '/registry/namespaces/yard';
 const namespace = JSON.stringify({
@@ -12,6 +12,20 @@ const namespace = JSON.stringify({
   kind: 'Namespace',
   metadata: { name: 'yard' },
 });
+
+const CRD = '/registry/apiextensions.k8s.io/customresourcedefinitions/tariffs.a.example';
+const definition = JSON.stringify({
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'tariffs.a.example' },
+  spec: {
+    group: 'a.example',
+    scope: 'Cluster',
+    names: { plural: 'tariffs', kind: 'Tariff' },
+    versions: [{ name: 'v1', served: true, storage: true }],
+  },
+});
+const files = { 'yard.etcdlist': 'list configmaps -n yard\n\n###\nlist namespaces\n' };
 
 function configMap(name: string, more: object = {}): [string, string] {
   const metadata = { name, namespace: 'yard', ...more };
@@ -38,7 +52,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
   };
   afterAll(() => etcd.stop());
 
-  describeVSCode([newestVSCode], { name: 'being deleted', prepare }, (workbench) => {
+  describeVSCode([newestVSCode], { name: 'being deleted', files, prepare }, (workbench) => {
     it('marks the row of an object that is being deleted, and names its finalizer', async () => {
       const code = workbench();
       const panel = await ListPanel.open(code);
@@ -71,6 +85,33 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await code.page.keyboard.press('Control+End');
       await editorShows(code, 'name: lost');
       for (let tabs = 0; tabs < 2; tabs++) await code.palette('View: Revert and Close Editor');
+    });
+
+    it('has the command for the objects of a deleted CRD', async () => {
+      const code = workbench();
+      const revision = await etcd.writer.put(CRD, definition);
+      await etcd.writer.delete(CRD);
+      const deleted = /^tariffs\.a\.example.*deleted at/;
+      await rowMenu(code, /^staging/, 'Show deleted objects', treeRow(code, deleted));
+      const unsaved = code.page.locator('.tab.dirty').first();
+      await rowMenu(code, deleted, 'Show manifests for recovery', unsaved);
+      await code.palette('View: Toggle Panel Visibility');
+      const text = await editorShows(code, 'The objects of the CRD tariffs.a.example.');
+      expect(text).toContain(`recover tariffs.a.example --revision=${revision} --endpoints`);
+      await code.screenshot('recovery of a CRD');
+      await code.palette('View: Revert and Close Editor');
+    });
+
+    it("names the finalizer in a query file's results", async () => {
+      const code = workbench();
+      await code.palette('View: Close All Editors');
+      await code.openFile('yard.etcdlist');
+      await code.page
+        .locator('.codelens-decoration a', { hasText: /^Run all$/ })
+        .first()
+        .click();
+      await pageSays(code, 'results.txt', /1 object \(held\) is being deleted/);
+      await code.screenshot('results of a query file');
     });
   });
 });

@@ -24,21 +24,18 @@ export function notDeletedLines(recovery: Recovery): string[] {
   );
 }
 
-/** Whether the history has an earlier namespace of this name. The summary then has the revision that includes it. */
-const isNamespaceMadeAgain = ({ search }: Recovery): boolean =>
-  search.deletedEarlier.some((each) => builtInKindOf(each) === 'Namespace');
-
 /** For a namespace that was made again: the revision that has most of the earlier one. */
-export function earlierNamespaceRevision(recovery: Recovery): number | undefined {
-  if (!isNamespaceMadeAgain(recovery)) return undefined;
-
-  const earlier = recovery.search.deletedEarlier.filter((each) => each.isOfEarlierNamespace);
+export function earlierNamespaceRevision({ search }: Recovery): number | undefined {
+  const earlier = search.deletedEarlier.filter((each) => each.isOfEarlierNamespace);
   return adviseRevision(earlier.map((each) => ({ ...each, isOfEarlierNamespace: false })));
 }
 
-function namespaceLines(recovery: Recovery): string[] {
-  const { ownNamespace, oldestRevision } = recovery.search;
-  if (ownNamespace === undefined || isNamespaceMadeAgain(recovery)) return [];
+function namespaceLines({ search }: Recovery): string[] {
+  const { ownNamespace, oldestRevision, deletedEarlier } = search;
+
+  // The summary then has the revision that includes the earlier namespace.
+  const isMadeAgain = deletedEarlier.some((each) => builtInKindOf(each) === 'Namespace');
+  if (ownNamespace === undefined || isMadeAgain) return [];
 
   const unseen =
     oldestRevision > 1

@@ -80,7 +80,8 @@ describe.each([
     expect((await run('get pods -n yard')).stderr).toContain(
       'note: 1 object (stuck) is being deleted, since 2020-01-02 03:03:00 UTC\n',
     );
-    expect((await run('get pods leaving -n yard')).stderr).not.toContain('being deleted');
+    const { code, stderr } = await run('get pods leaving -n yard');
+    expect([code, stderr.includes('being deleted')]).toEqual([0, false]);
   });
 
   it('quotes the true conditions of a Terminating namespace, also without rows', async () => {
@@ -201,7 +202,23 @@ it.each([
   const found = kept.notes.filter((line) => line.includes('being deleted'));
   kept.stop.abort(new StoppedError('interrupt'));
   await ended;
+  expect(kept.rows.join('').includes('main')).toBe(notes > 0);
   expect(found).toEqual(
     Array(notes).fill(expect.stringContaining('1 object (yard/main) is being deleted')),
   );
+});
+
+it('counts an object that is nested too deeply to be decoded whole', async () => {
+  const start = JSON.stringify(object('ConfigMap', 'a', marked('2020-01-02'))).slice(0, -1);
+  const value = `${start},"deep":${'['.repeat(2000)}${']'.repeat(2000)}}`;
+  const run = await onEtcd([], { '/registry/configmaps/yard/a': utf8(value) });
+  const { code, stderr } = await run('get cm -n yard');
+  expect([code, stderr]).toEqual([0, expect.stringContaining('1 object (a) is being deleted')]);
+});
+
+it('explain names the finalizer in the condition of a Terminating namespace', async () => {
+  const message =
+    'Some content in the namespace has finalizers remaining: a.example/guard in 2 resource instances';
+  const { stdout } = await runCommand(['explain', message]);
+  expect(stdout).toContain('The finalizer a.example/guard holds objects in a Terminating');
 });

@@ -261,6 +261,20 @@ describe('a gap', () => {
     expect(lists.filter(({ name }) => name === 'configmaps')).toHaveLength(1);
   });
 
+  it('is not followed by a read of the Namespace if the server keeps failing', async () => {
+    const widgets = Array.from({ length: 30 }, (_, i) => `a.example.com/v1 Widget${i}x`);
+    const paths: string[] = [];
+    const failing: Override = ({ pathname }) => {
+      paths.push(pathname);
+      return lists.length > 4 ? refusal(500, 'InternalError', 'no leader') : undefined;
+    };
+
+    const many = Array.from({ length: 60 }, (_, i) => object('v1 ConfigMap', `c${i}`));
+    const { get, lists } = await cluster(failing, many, widgets);
+    expect((await get('-n shop')).stderr).toContain('since the server kept failing');
+    expect(paths).not.toContain('/api/v1/namespaces/shop');
+  });
+
   it.each([
     ['', true],
     [' --command-timeout=60s', false],

@@ -91,7 +91,8 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
       undefined,
     ],
   ])('finds the largest field of a %s (%#)', async (kind, metadata, body, field) => {
-    const usage = await start(many(3, (i) => object(kind, `${'abc'[i]}`, metadata, body)));
+    const managed = { ...metadata, managedFields: [{ manager: 'm' }] };
+    const usage = await start(many(3, (i) => object(kind, `${'abc'[i]}`, managed, body)));
     const { resources, verdict } = await usage.json(`usage ${kind}`);
     expect(resources[0]?.contents?.largestField?.field).toBe(field);
     const sentence = verdict.sentences.find((each) => each.startsWith('The field'));
@@ -178,13 +179,36 @@ describe('on etcd', () => {
     expect(await usage.text('usage configmaps')).toContain(`The field ${name} takes`);
   });
 
+  it('reads the owners of an object in CBOR', async () => {
+    // Self-described CBOR: { metadata: { ownerReferences: [{}] } }
+    const value = Buffer.from(
+      '\xd9\xd9\xf7\xa1\x68metadata\xa1\x6fownerReferences\x81\xa0',
+      'latin1',
+    );
+    const usage = await onEtcdWith([['acme.example/crates/yard/a', value]]);
+    expect((await usage.json('usage')).resources[0]?.contents).toMatchObject({ withOwner: 1 });
+  });
+
+  it('names the field of a resource that is the cause as a whole', async () => {
+    const data = { data: { blob: text(50) } };
+    const usage = await onEtcdWith(
+      many(26, (i) => {
+        const name = `${String.fromCharCode(97 + i)}o`;
+        return stored(object('ConfigMap', name, {}, data));
+      }),
+    );
+    const { cause, sentences } = (await usage.json('usage')).verdict;
+    expect(cause).toBe('namespace');
+    expect(sentences).toContain('The field data.blob takes about 100 % of the configmaps as JSON.');
+  });
+
   it('counts encrypted and damaged objects apart from those without an owner', async () => {
     const mark = field(9, varintField(1, 1_700_000_000));
     const values = [
       secret([field(13, field(1, 'Job'), field(3, 'one'), field(4, '1'))]),
       secret([mark, field(14, 'a.example/guard')]),
       secret([field(9), field(14, 'a.example/idle')]),
-      utf8('k8s:enc:aescbc:v1:key:0123456789abcdef'),
+      utf8('k8s:enc:aescbc:v1:key:0123456789abcde}'),
       utf8('{"kind":"Secret","metadata":{"name":"cut off'),
       secret([mark, field(14, 'a.example/guard"hunter2')]),
     ];

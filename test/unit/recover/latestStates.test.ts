@@ -53,6 +53,7 @@ describe('an object that is still being deleted', () => {
       /^At revision 5, configmap\/main still existed, held by the finalizer a.example\/guard\. .* unless those ownerReferences are removed first\..* 3\. Wait until/,
     );
     const [, search = ''] = /etcd-list (get .*?) --endpoints/.exec(summary) ?? [];
+    expect(search).toBe('get /registry/ -n shop --contains=uid-main');
     expect((await run(search)).stdout).toMatch(/keys.*ownerReferences/);
   });
 

@@ -4,6 +4,7 @@ import { systemClock } from '#common/time/clock';
 import { createFeatureChecker } from '#engine/etcd/features';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { discoverPrefixes } from '#engine/lists/targets/discover';
+import { findWithoutCrd } from '#engine/lists/targets/storedKeys';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { readKeyLevel } from '#engine/sources/keyLevel';
 import { scriptedEtcd } from '#test/etcd/scriptedEtcd';
@@ -123,4 +124,11 @@ it('resolves a built-in short name in one trip, without reading a definition', a
   const target = await sourceOf(etcd).findTarget({ resource: 'deploy', namespace: 'web' }, options);
   expect(target.name).toBe('deployments.apps');
   expect(etcd.count).toMatchObject({ trips: 1, bytes: 0, loadedKeys: 0 });
+});
+
+it('lists no other definitions to see that a resource has its own', async () => {
+  const etcd = etcdOf([...definitions(50), 'apiregistration.k8s.io/apiservices/v1.example.com']);
+  const from = { etcd, root: '/registry', signal };
+  expect(await findWithoutCrd(from, ['t1s.example.com'])).toEqual([]);
+  expect(etcd.count.loadedKeys).toBe(1);
 });

@@ -1,12 +1,14 @@
-import { expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { toHex, utf8 } from '#common/cluster/bytes';
 import { takeHandle } from '#protocol/messages/handle';
 import type { RecoverySubject } from '#protocol/messages/historyParams';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { startFakeCluster } from '#test/apiServer/fakeCluster';
 import { connectTo, refusalOf, useServer } from '#test/processes/lspClient';
 
 const server = useServer();
+afterEach(() => vi.unstubAllEnvs());
 
 const NAMESPACE = '/registry/namespaces/shop';
 const keyOf = (kind: string, name: string): string =>
@@ -229,4 +231,13 @@ it('offers to search for earlier deletions in a namespace that exists', async ()
   const { text, toReplay } = await recover({ namespace: 'shop' });
   expect(toReplay).toBeGreaterThan(5000);
   expect(text).toContain('create -f');
+});
+
+it('says that a context has no history to recover an object from', async () => {
+  vi.stubEnv('KUBECONFIG', (await startFakeCluster([])).kubeconfig);
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod' });
+  const subject = { key: toHex(utf8(keyOf('ConfigMap', 'a'))), revision: 0 };
+  const params = { subject, confirmed: false, showSecrets: false };
+  await expect(client.request('etcdList/recover', params)).rejects.toThrow(/history/);
 });

@@ -1,0 +1,34 @@
+import { expect, it, vi } from 'vitest';
+import { systemClock } from '#common/time/clock';
+import { EtcdError } from '#engine/etcd/errors';
+import { DeletedObjects } from '#engine/notices/deletedObjects';
+import type { Source } from '#engine/sources/source';
+
+function describeEmptyList(
+  resource: string,
+  source: object,
+  signal = new AbortController().signal,
+) {
+  const request = { resource, namespace: 'yard', continueToken: '' };
+  const deleted = new DeletedObjects(source as Source, request, {}, { clock: systemClock, signal });
+  return deleted.describe({ resourceVersion: 5n });
+}
+
+const timeout = new EtcdError({ code: 'deadline', endpoint: 'etcd', message: 'no answer' });
+const failing = { etcd: { root: '/registry', reader: { range: () => Promise.reject(timeout) } } };
+
+it('has no note on the namespace if etcd fails to read it, or the source cannot', async () => {
+  expect(await describeEmptyList('/registry/', failing)).toEqual([]);
+  expect(await describeEmptyList('/registry/', {})).toEqual([]);
+});
+
+it('ends with the error if the user cancels the read of the Namespace', async () => {
+  await expect(describeEmptyList('/registry/', failing, AbortSignal.abort())).rejects.toBe(timeout);
+});
+
+it("does not search a snapshot's writes for its time if nothing is being deleted", async () => {
+  const revisionsBetween = vi.fn<() => never[]>(() => []);
+  const source = { snapshot: {}, etcd: { reader: { revisionsBetween } } };
+  expect(await describeEmptyList('pods', source)).toEqual([]);
+  expect(revisionsBetween).not.toHaveBeenCalled();
+});
