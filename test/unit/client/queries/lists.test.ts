@@ -105,6 +105,16 @@ describe('a list of a query file', () => {
     });
   });
 
+  it("without a limit names etcd's size in use for the whole root", async () => {
+    const server = new ListingServer(() => done(), [], true);
+    const measure = { keys: '3003', bytes: 1000, budget: -1, mostBytes: 70_000_000 };
+    server.answers['etcdList/measure'] = () => measure;
+    const { run, confirm } = setup(server);
+    await run();
+    const text = expect.stringMatching(/up to 70 MB, which is etcd's size in use/) as string;
+    expect(confirm).toHaveBeenCalledWith(expect.objectContaining({ text }));
+  });
+
   it('counts, asks and lists with one handle', async () => {
     const server = new ListingServer(() => done(), [], true);
     server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 30e6, budget: -1 });

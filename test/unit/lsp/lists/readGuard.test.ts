@@ -199,6 +199,19 @@ it.each([
   expect(confirm).toHaveBeenCalledTimes(times);
 });
 
+it('counts the bytes of every kind while its requests still run', async () => {
+  const confirm = vi.fn(() => Promise.resolve(true));
+  const connection = { id: { kind: 'context', id: 'x' } } as const;
+  const { signal } = new AbortController();
+  const guard = new ReadGuard({ query: query(), asks: true }, connection, confirm, signal);
+  const soFar = { n: 1, limit: 0, rows: 1, durationMs: 1, kinds: { done: 1, total: 9 } };
+  for (const bytes of [12e6, 19e6, 21e6]) {
+    guard.addServedPage({ ...soFar, bytes }, false);
+    await guard.beforeRequest();
+    expect(confirm).toHaveBeenCalledTimes(bytes > 20e6 ? 1 : 0);
+  }
+});
+
 it('does not ask about a list that was stopped already', async () => {
   const confirm = vi.fn(() => Promise.resolve(true));
   const guard = fullGuard(confirm, 'etcd', AbortSignal.abort());

@@ -78,3 +78,12 @@ it('stores only the last notes of a run that has one for each page', () => {
   const { notes } = toHistoryEntry(endOnePage(run));
   expect([notes?.length, notes?.at(-1)]).toEqual([20, 'page 30']);
 });
+
+it('keeps the kind, and each request to an API server once', () => {
+  const run = recorder();
+  const kind = { one: 'Pod', many: 'Pods' };
+  run.setResource('pods', kind);
+  const page = { n: 1, limit: 0, rows: 1, bytes: 500, durationMs: 1 };
+  for (const isDone of [false, true]) run.addServedPage(page, isDone);
+  expect(endOnePage(run)).toMatchObject({ kind, pages: [page], bytes: 500 });
+});
