@@ -1,6 +1,7 @@
 /** Runs the command line. Prints errors, and returns the exit code. */
-import { parseArgs, type ParseOptions } from './args/parse';
-import { STRAY_WORD } from './args/strayPassword';
+import { cellText } from '#common/text/escape';
+import { COMMAND_NAMES, parseArgs, type ParseOptions } from './args/parse';
+import { findPossiblePasswords, STRAY_WORD } from './args/strayPassword';
 import { closedByReader, note, warn, type Context } from './context';
 import { CliError, ExitCode, usageError } from './exit';
 import { STDIN } from './files/readText';
@@ -36,14 +37,15 @@ async function parseAndRun(
   isDemo: boolean,
 ): Promise<ExitCode> {
   let context = given;
-  let doubtfulWord: string | undefined;
+  let unrepeatable = findPossiblePasswords(argv, COMMAND_NAMES);
   try {
     const width = Math.min(context.rows.columns ?? HELP_WIDTH, HELP_WIDTH);
     const isTerminal = context.rows.isTTY;
     const options = { env: context.env, version, width, isDemo, isTerminal, canRead };
     const parsed = parseArgs(argv, { ...options, invocation: context.invocation });
     if (parsed.kind === 'plan') {
-      doubtfulWord = parsed.doubtfulWord;
+      // If the password comes from elsewhere, such a word is a custom resource or a file.
+      if (!parsed.lacksPassword) unrepeatable = [];
       if (parsed.warning !== undefined) warn(context, parsed.warning);
       const plan = await withExpandedFiles(parsed.plan, context.signal);
       const list = plan.command === 'get' && { list: plan.request };
@@ -64,7 +66,8 @@ async function parseAndRun(
   } catch (error) {
     const { describeError, reportError } = await import('./errors/describeError');
     const { text, exitCode } = describeError(error, context);
-    const mayLeak = doubtfulWord && exitCode === ExitCode.usage && text.includes(doubtfulWord);
+    const isRepeated = (word: string): boolean => text.includes(cellText(word));
+    const mayLeak = exitCode === ExitCode.usage && unrepeatable.some(isRepeated);
     return reportError(mayLeak ? usageError(STRAY_WORD) : error, context);
   }
 }

@@ -35,7 +35,7 @@ import { recoverCommand } from './recover';
 import { resourcesCommand } from './resources';
 import { runCommand } from './run';
 import { serveCommand } from './serve';
-import { checkStrayPassword, withoutStrayPassword } from './strayPassword';
+import { asksForPassword, refuseStrayPassword } from './strayPassword';
 import { checkCommand, decodeCommand, encodeCommand } from './token';
 import { usageCommand } from './usage';
 import type { Plan } from './commandPlan';
@@ -45,8 +45,7 @@ export type Parsed =
       readonly kind: 'plan';
       readonly plan: Plan;
       readonly warning?: string | undefined;
-      /** An operand that may be the user's password. */
-      readonly doubtfulWord?: string | undefined;
+      readonly lacksPassword: boolean;
       readonly invocation: Pick<Invocation, 'source' | 'demo'>;
     }
   | { readonly kind: 'text'; readonly text: string; readonly exitCode?: ExitCode };
@@ -60,15 +59,6 @@ export interface ParseOptions extends PlanOptions {
 
 /** Parses the command line into a plan to run, or a text to print. Throws `CliError` with exit code 2 if it is wrong. */
 export function parseArgs(argv: readonly string[], options: ParseOptions): Parsed {
-  try {
-    return parseWords(argv, options);
-  } catch (error) {
-    const commands = QUESTIONS.flatMap(([, names]) => names);
-    throw withoutStrayPassword(error, argv, commands);
-  }
-}
-
-function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
   const printed: string[] = [];
   const plans: Plan[] = [];
   const advise: Advise = (command) =>
@@ -85,10 +75,11 @@ function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
 
   const words = normalizeArgv(argv, program);
   let given: SourceFlags = {};
-  let doubtfulWord: string | undefined;
+  let lacksPassword = false;
   program.hook('preAction', (_program, command) => {
     given = command.opts();
-    doubtfulWord = checkStrayPassword(words, command.args, given, options.env);
+    lacksPassword = asksForPassword(given, options.env);
+    if (lacksPassword) refuseStrayPassword(words, command.args);
   });
   try {
     program.parse(words, { from: 'user' });
@@ -114,7 +105,7 @@ function parseWords(argv: readonly string[], options: ParseOptions): Parsed {
     plan.command === 'demo'
       ? { demo: words.slice(0, words.indexOf('--') + 1) }
       : { source: givenSource(given, program, options) };
-  return { kind: 'plan', plan, warning: describeUnread(snapshots), doubtfulWord, invocation };
+  return { kind: 'plan', plan, warning: describeUnread(snapshots), lacksPassword, invocation };
 }
 
 /**
@@ -295,6 +286,8 @@ const QUESTIONS: readonly (readonly [question: string, commands: readonly string
   ['What is wrong with my cluster?', ['overview', 'audit', 'metrics', 'mcp']],
   ['How do I get started?', ['demo', 'doctor', 'probe', 'completion', 'help']],
 ];
+
+export const COMMAND_NAMES = QUESTIONS.flatMap(([, names]) => names);
 
 function commandList(program: Command, columns: number | undefined): string {
   const commands = program.createHelp().visibleCommands(program);

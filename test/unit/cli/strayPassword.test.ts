@@ -10,6 +10,21 @@ import { keptContext } from './support';
 const parse = (line: string, env = {}) =>
   parseArgs(line.split(' '), { env, version: '1', width: 100 });
 
+/** Runs a command on an empty etcd, and types a password at the prompt. */
+async function run(line: string, env = {}) {
+  const header = { clusterId: 1n, memberId: 1n, revision: 9n, raftTerm: 1n };
+  const etcd = await startFakeEtcd({
+    authenticate: () => ({ token: 't' }),
+    status: () => ({ header, version: '3.6.4' }),
+    range: () => ({ header, kvs: [], count: 0n }),
+  });
+  onTestFinished(() => etcd.stop());
+  const askSecret = () => Promise.resolve('typed');
+  const { context, notes } = keptContext({ env: { ...longDialTimeout, ...env }, askSecret });
+  const code = await runApp([...line.split(' '), `--endpoints=${etcd.endpoint}`], context, '1');
+  return { code, said: notes.join('\n') };
+}
+
 it.each([
   'get pods web --user root Tulip7',
   'get pods web --user=root Tulip7',
@@ -24,9 +39,15 @@ it.each([
   'history pods --user root tulip7',
   'recover pod --user root tulip7',
   'lint manifests --user root Tulip7',
-])('does not repeat the word after the user in %s', (line) => {
-  expect(() => parse(line)).toThrow(/^unexpected word after --user NAME: .*ETCDCTL_PASSWORD/);
-  expect(() => parse(line)).not.toThrow(/tulip/i);
+  'get --user root Tulip7 pods',
+  'get --user root Tulip7',
+  'history --user=root Tulip7 widgets',
+  'run --user root Tulip7 queries.etcdlist',
+])('does not repeat the word after the user in %s', async (line) => {
+  const { code, said } = await run(line);
+  expect(code).toBe(2);
+  expect(said).toMatch(/error: unexpected word after --user NAME: .*ETCDCTL_PASSWORD/);
+  expect(said).not.toMatch(/tulip/i);
 });
 
 it.each([
@@ -44,8 +65,8 @@ it.each([
   ['get --user root /registry/pods/ web', '"/registry/pods/" is a prefix'],
   ['get pods --user root --limit x', '--limit: "x"'],
   ['get pods --password-file=f --user root web extra', '"extra" is a second name'],
-])('keeps the error of %s', (line, message) => {
-  expect(() => parse(line)).toThrow(message);
+])('keeps the error of %s', async (line, message) => {
+  expect((await run(line)).said).toContain(message);
 });
 
 it.each([
@@ -67,40 +88,19 @@ it.each([
   expect(parse(line)).toMatchObject({ kind: 'plan' });
 });
 
-/** Runs a command on an empty etcd, and types a password at the prompt. */
-async function run(line: string, env = {}) {
-  const header = { clusterId: 1n, memberId: 1n, revision: 9n, raftTerm: 1n };
-  const etcd = await startFakeEtcd({
-    authenticate: () => ({ token: 't' }),
-    status: () => ({ header, version: '3.6.4' }),
-    range: () => ({ header, kvs: [], count: 0n }),
-  });
-  onTestFinished(() => etcd.stop());
-  const askSecret = () => Promise.resolve('typed');
-  const { context, notes } = keptContext({ env: { ...longDialTimeout, ...env }, askSecret });
-  const code = await runApp([...line.split(' '), `--endpoints=${etcd.endpoint}`], context, '1');
-  return { code, said: notes.join('\n') };
-}
-
-it.each([
-  'get --user root Tulip7 pods',
-  'get --user root Tulip7',
-  'history --user=root Tulip7 widgets',
-  'run --user root Tulip7 queries.etcdlist',
-])('does not repeat the first operand of %s, which does not exist', async (line) => {
-  const { code, said } = await run(line);
-  expect([code, said]).toEqual([2, expect.stringContaining('unexpected word after --user')]);
-  expect(said).not.toMatch(/tulip/i);
-});
-
 it.each([
   ['get widgets --user root', {}, 'no resource "widgets"'],
   ['get --user root widgets', { ETCDCTL_PASSWORD: 'Tulip7' }, 'no resource "widgets"'],
   ['get --user root widgets --encryption-config=none.yaml', {}, 'none.yaml'],
   ['get --user root pods --field-selector=size=1', {}, 'field label not supported'],
   ['get --user root deployments.apps web -n shop', {}, 'deployments.apps "web" not found'],
-])('keeps the error of %s', async (line, env, error) => {
+])('keeps the later error of %s', async (line, env, error) => {
   expect((await run(line, env)).said).toContain(error);
+});
+
+it('does not repeat a surplus word although the password is in the environment', async () => {
+  const { said } = await run('get pods web --user root Tulip7', { ETCDCTL_PASSWORD: 'Tulip7' });
+  expect(said).toMatch(/^error: unexpected word after --user NAME/);
 });
 
 it('keeps an error that names an existing file after the user', async () => {

@@ -137,8 +137,10 @@ describe('resolving a resource name as kubectl does', () => {
   it('says how many definitions it reads to find a word', async () => {
     const notices = async (shortNames: Readonly<Record<string, string>>) =>
       (await resolved('ab', customResources(shortNames))).notices[0];
-    expect(await notices({ shops: 'ab' })).toBe('reading 1 CRD to find "ab"');
-    expect(await notices({ shops: 'ab', stores: 'st' })).toBe('reading 2 CRDs to find "ab"');
+    expect(await notices({ shops: 'ab' })).toBe('reading 1 CRD to find the resource');
+    expect(await notices({ shops: 'ab', stores: 'st' })).toBe(
+      'reading 2 CRDs to find the resource',
+    );
   });
 
   it("prefers a custom resource's plural to a built-in short name", async () => {
