@@ -27,6 +27,8 @@ const IN_SHOP = [
   'services/specs/shop/b',
 ];
 const OTHERS = [
+  // This key is a prefix of the folder's keys.
+  'configmaps',
   'configmaps/depot/a',
   'configmaps/shop-2/a',
   'configmaps/shops/a',
@@ -189,7 +191,9 @@ it.each([
   ['/registry/ -A', 6],
   ['/registry/configmaps/ -n shop', 6],
 ])('get %s fetches %i keys, on etcd and in its backup', async (words, fetched) => {
-  const { sources } = await open([...IN_SHOP, ...OTHERS].filter((path) => /^conf/.test(path)));
+  const { sources } = await open(
+    [...IN_SHOP, ...OTHERS].filter((path) => path.startsWith('configmaps/')),
+  );
   for (const source of sources()) {
     const { stderr } = await runCommand(['get', ...words.split(' '), source, '--receipt=json']);
     expect(JSON.parse(stderr.trim().split('\n').at(-1)!)).toMatchObject({ fetched });

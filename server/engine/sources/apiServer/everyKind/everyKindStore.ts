@@ -100,12 +100,12 @@ export class EveryKindStore implements PageStore<StoredValue> {
       ahead.stop();
     }
 
-    const mayBeTypo = this.matches === 0 && namespace !== '';
-    const isMissing = mayBeTypo && (await this.readNamespace(reader.get)) === 'missing';
-
     // A server that kept failing gets no further request.
     const hasGivenUp = gaps.all.some(({ why }) => why === 'notTried');
     if (hasGivenUp) this.namespace ??= Promise.resolve(undefined);
+
+    const mayBeTypo = this.matches === 0 && namespace !== '';
+    const isMissing = mayBeTypo && (await this.readNamespace(reader.get)) === 'missing';
     return {
       searched,
       gaps: gaps.all,

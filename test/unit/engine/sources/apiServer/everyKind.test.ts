@@ -261,6 +261,7 @@ describe('after eight failures in a row', () => {
       message: '503 Service Unavailable',
     });
     expect(asked.length).toBeLessThan(18);
+    expect(asked, 'the Namespace is not read').not.toContain('shop');
   });
 
   it('fails as a whole if the check finds that the login has ended', async () => {
