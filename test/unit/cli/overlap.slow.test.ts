@@ -142,7 +142,8 @@ describe('the next LIST', () => {
       seen = cluster.lists.length;
     };
     const rows = { isTTY: false, columns: undefined, write };
-    const readFile = (path: string) => readSmallFile(path);
+    const readFile = (path: string) =>
+      readSmallFile(path, { signal: new AbortController().signal });
     const { context } = keptContext({ clock: systemClock, rows, readFile });
     const args = ['get', 'pods', '-A', '-ojson', '--chunk-size=2'];
     expect(await runApp([...args, '--kubeconfig', cluster.kubeconfig], context, '0')).toBe(0);
