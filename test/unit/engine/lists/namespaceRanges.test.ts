@@ -212,6 +212,7 @@ it.each<[string, string[], string[], number?]>([
   ['a namespace where none belongs', ['minions/shop/x'], ['minions/ minions0']],
   ['each folder between single keys', ['a', 'b/x', 'c/x', 'pods', 'q'], ['b/ b0', 'c/ c0']],
   ['what follows the limit', ['events/x/y', 'pods/x/y', 'roles/x/y'], ['events0 /registry0'], 1],
+  ['the keys below a last single key', ['pods', 'pods/shop/x'], ['pods\0 /registry0'], 1],
 ])('reads %s as one range', async (_, paths, expected, limit) => {
   const etcd = memoryEtcd(paths.map((path) => [`/registry/${path}`, utf8('')]));
   const { spans } = await findNamespaceRanges({ etcd, signal }, utf8('/registry/'), 'shop', limit);
