@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { copyText, type CopyForm } from '#client/queries/copies';
 import { shellWord } from '#common/shell/shellWord';
+import { sourceFlags } from '#lsp/connections/accessFlags';
 import { takeHandle } from '#protocol/messages/handle';
 import { useServer, type Client } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
@@ -82,4 +83,11 @@ it('runs kubectl on a backup through serve, unless the query names a context', a
   });
   const named = 'kubectl get pods -A --context=east';
   expect(await copy(named, 'kubectl', client)).toBe(named);
+});
+
+it("gives a command on a backup the backup's EncryptionConfiguration", () => {
+  expect(sourceFlags({ snapshot: 'a.db', encryptionConfig: 'keys.yaml' })).toEqual([
+    '--encryption-config=keys.yaml',
+    '--snapshot=a.db',
+  ]);
 });
