@@ -171,3 +171,8 @@ it.each<[Lane, YourServer['settings'], string | undefined]>([
 ])('notes when the cache answers: case %#', (lane, settings, text) => {
   expect(planNote({ ...onEtcd, yours: { ...server, settings, lane } })?.text).toBe(text);
 });
+
+it('notes why etcd serves a list that the cache should', () => {
+  const yours = { ...server, whyEtcd: 'oldEtcd', lane: fromEtcd } as const;
+  expect(planNote({ ...onEtcd, yours })?.text).toContain('only with etcd 3.4.31');
+});
