@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatOf, readStoredPage, sourceFormat } from '#client/reports/storedPage';
+import { formatOf, pageKey, readStoredPage, sourceFormat } from '#client/reports/storedPage';
 import { SourceId } from '#protocol/connections/sources';
 
 const format = sourceFormat(formatOf(SourceId), { all: () => [], formerNames: () => [] });
@@ -12,6 +12,9 @@ function restore(subject: unknown, readAs = format) {
 it("brings back a context's page with its source as it was", () => {
   const source = { kind: 'context', id: 'prod' };
   expect(restore(source)?.subject).toStrictEqual(source);
+
+  // With another key, the same command would open a second tab.
+  expect(restore(source)?.key).toBe(pageKey(JSON.stringify(source)));
 });
 
 it('does not bring back a page whose subject is invalid', () => {

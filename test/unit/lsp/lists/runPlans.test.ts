@@ -26,6 +26,10 @@ it('has one plan for all pages of a run, also after another run', async () => {
   await list(client, { limit: '1' }, { listId: 'other' });
   await list(client, { limit: '2' }, { listId: 'next', more: { run } });
   expect(await planOf('next')).toMatchObject({ got: { rows: 3, pages: 2 } });
+
+  // The panel shows the totals of the earlier pages while it waits for the next.
+  const first = client.events.find(({ listId }) => listId === 'next');
+  expect(first?.body).toMatchObject({ kind: 'totals', total: { returned: 2 } });
 });
 
 it('has no plan for a run that failed, or went on at the latest revision', async () => {

@@ -4,6 +4,7 @@ import { RunRecorder } from '#lsp/lists/runRecorder';
 import { extentOf, toHistoryEntry, toRunRecord } from '#protocol/costs/storedRun';
 import { maxRequests } from '#protocol/messages/keptRequests';
 import type { ListParams, RequestEntry } from '#protocol/model';
+import { servedTotal } from '#test/costPlans';
 import { query, total } from '../../client/support';
 
 const stopped = { code: 'cancelled', sentence: 'Stopped.' } as const;
@@ -86,4 +87,14 @@ it('keeps the kind, and each request to an API server once', () => {
   const page = { n: 1, limit: 0, rows: 1, bytes: 500, durationMs: 1 };
   for (const isDone of [false, true]) run.addServedPage(page, isDone);
   expect(endOnePage(run)).toMatchObject({ kind, pages: [page], bytes: 500 });
+});
+
+it('marks no etcd request as interrupted in a list through an API server', () => {
+  const run = recorder();
+  run.endList({ ...servedTotal(), requests: 1 }, true);
+  expect(run.end(stopped).interrupted).toEqual([]);
+});
+
+it('shows no token for a stored run that reached its end', () => {
+  expect(toRunRecord(toHistoryEntry(endOnePage(recorder(), ''))).tokens).toEqual([]);
 });
