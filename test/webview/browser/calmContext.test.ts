@@ -97,7 +97,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     expect(await panel.page.locator('.chart-box').isHidden()).toBe(true);
   });
 
-  it.each([1400, 700, 400])('has one title over the bars and the strip: %i px', async (width) => {
+  it.each([1400, 700, 520])('has one title over the bars and the strip: %i px', async (width) => {
     const panel = await open(width);
     await firstPage(panel);
     expect(await panel.page.locator('.chart-box').innerText()).toMatch(/^Without a cache: /);

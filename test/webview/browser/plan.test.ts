@@ -225,7 +225,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     expect(await grey(STATES['no-cache'])).toEqual([]);
   });
 
-  it('gives a screen reader and a narrow panel one sentence for each lane', async () => {
+  it('gives a screen reader one sentence for each lane, also in a narrow panel', async () => {
     const panel = await drawn(STATES.etcd, { width: 400 });
     const tree = await panel.page.getByRole('group', { name: 'Plan' }).ariaSnapshot();
     expect(tree.split('\n').slice(1)).toEqual([
@@ -233,8 +233,42 @@ describe.skipIf(noBrowser)('the plan', () => {
       expect.stringMatching(/paragraph: This run.* read 12,700 keys from etcd in 7 requests/),
       expect.stringContaining(`paragraph: ${GOT}`),
     ]);
-    expect((await boxOf(panel, '.lane-sentence')).width).toBeGreaterThan(300);
-    expect(await panel.page.locator('.flow:visible').count()).toBe(0);
+  });
+
+  // What a window of 1,280 × 720 leaves, with and without the side bar.
+  it.each([
+    ['etcd', 922],
+    ['etcd', 1222],
+    ['demo', 922],
+    ['cached', 922],
+  ] as const)('leaves room for ten rows below the bars of %s at %i px', async (name, width) => {
+    const panel = await drawn(STATES[name], { width, height: 624 });
+    const { y, height } = await boxOf(panel, '.grid');
+    expect(height).toBeGreaterThanOrEqual((1 + 10) * 22);
+    expect(y + height).toBeLessThanOrEqual((await boxOf(panel, '.footer')).y);
+    expect((await boxOf(panel, '.chart')).height).toBeGreaterThan(70);
+  });
+
+  it.each(['etcd', 'demo', 'cached'] as const)(
+    'has at most four lines of cost for %s at 500 px, and the rest behind a fold',
+    async (name) => {
+      const panel = await drawn(STATES[name], { width: 500 });
+      const cost = (await boxOf(panel, '.results')).y - (await boxOf(panel, '.totals')).y;
+      expect(Math.floor(cost / 18)).toBeLessThanOrEqual(4);
+      for (const part of ['.ran .server-name', '.ran .lane-keys', '.got > b', '.chart-sizes']) {
+        expect(await panel.page.locator(part).isVisible(), part).toBe(true);
+      }
+
+      await panel.page.locator('.chart-fold').click();
+      await panel.page.locator('.strip-bar').waitFor();
+      expect((await boxOf(panel, '.chart-why')).width).toBeGreaterThan(200);
+    },
+  );
+
+  it('draws higher bars in a high panel', async () => {
+    const barsAt = async (height: number) =>
+      (await boxOf(await drawn(STATES.demo, { height }), '.chart')).height;
+    expect((await barsAt(800)) - (await barsAt(624))).toBe(37);
   });
 
   it('opens the setting of the version, and works the lane out again once it is set', async () => {

@@ -128,6 +128,15 @@ describe('the columns of a list', () => {
     expect(tracks({ shown: ['name', '=IP'], widths: [] })).toBe('120px 200px minmax(0, 1fr)');
   });
 
+  it('cuts a long namespace only in a narrow grid', () => {
+    const tracksAt = (width: number) =>
+      layoutColumns(pods, ['name', 'namespace'], undefined, { width, needs: () => 200 }).tracks;
+    expect([tracksAt(470), tracksAt(480)]).toEqual([
+      '104px 200px minmax(0, 1fr)',
+      '200px 200px minmax(0, 1fr)',
+    ]);
+  });
+
   it('sorts IP addresses by their numbers, before other texts', () => {
     const sorted = [
       '9.0.0.0/8',

@@ -21,10 +21,13 @@ import { hidesRun } from '../../state';
 import { whyInShort } from '../../run/whyRun';
 import { PageBars, useWidth } from './pageBars';
 import { KeyStrip, markItems, Strip, type LegendItem } from './strips';
+import { useMediaQuery } from '../controls/mediaQuery';
 import { focusById, type ViewProps } from '../view';
 
 /** The height of the bars below a plan of two lanes. */
 const LOW_BARS_HEIGHT = 84;
+/** The share of their height that the bars keep in a short panel, which needs the room for rows. */
+const SHORT_SHARE = 2 / 3;
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
   const { pinned } = state;
@@ -33,7 +36,9 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
   const run = state.run && listsEveryKind(state.run) ? null : state.run;
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
-  const [isFolded, setFolded] = useState(false);
+  const isShort = useMediaQuery('(max-height: 699px)');
+  const isNarrow = useMediaQuery('(max-width: 519px)');
+  const [isFolded = isNarrow, setFolded] = useState<boolean>();
   const shown = useMemo(
     () => run && chartContent(run, isPinned(run, pinned) ? null : pinned),
     [run && requestsOf(run), run?.phase, run?.etcdCost, pinned],
@@ -47,7 +52,8 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
 
   // A list without a limit is one request, so it will get no strip.
   const awaitsStrip = isAwaited && Number(run.query.limit) > 0;
-  const { name, hasRun, height } = laneOfBars(run);
+  const { name, hasRun, height: fullHeight } = laneOfBars(run);
+  const height = isShort ? Math.round(fullHeight * SHORT_SHARE) : fullHeight;
 
   // Without bars, a context has no pages to explain.
   const why = run && range && (shown || !run.served) ? whyInShort(run, range) : '';

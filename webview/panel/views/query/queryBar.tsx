@@ -1,6 +1,6 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
 import type { ComponentProps, VNode } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { ALL_KINDS } from '#common/text/keyPrefix';
 import {
   FIELD_FILTER,
@@ -31,6 +31,7 @@ import { Combobox, type Suggestion } from '../controls/combobox';
 import { Connection } from './connection';
 import { historyEntries } from './history';
 import { useKeySuggestions } from './keySuggestions';
+import { useMediaQuery } from '../controls/mediaQuery';
 import { Menu } from '../controls/menu';
 import { fixByKey, PhaseHint, Problems, problemOf } from './problems';
 import { SelectorInput } from './selectorInput';
@@ -54,17 +55,6 @@ const SOURCES = [
 
 const ROOM_FOR_FIELDS = '(min-width: 720px)';
 const ROOM_FOR_CONTAINS = '(min-width: 640px)';
-
-function useMediaQuery(query: string): boolean {
-  const [matches, setMatches] = useState(() => matchMedia(query).matches);
-  useLayoutEffect(() => {
-    const media = matchMedia(query);
-    const update = (): void => setMatches(media.matches);
-    media.addEventListener('change', update);
-    return () => media.removeEventListener('change', update);
-  }, [query]);
-  return matches;
-}
 
 export function QueryBar(view: ViewProps): VNode {
   const { state, controller } = view;
