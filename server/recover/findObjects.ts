@@ -16,7 +16,7 @@ import type { FoundObject, FoundObjects, OtherRoot, RecoveryQuery } from './foun
 import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, preloadVolumes, VOLUMES } from './states/claims';
 import { findEarlierDeletions } from './states/earlierDeletions';
-import { findHeld, findLivingNamespace } from './states/latestStates';
+import { findDefinitions, findHeld, findNewest } from './states/latestStates';
 import {
   findDeletedNamespace,
   findNamespace,
@@ -30,7 +30,6 @@ import { findOtherDeletions } from './states/otherDeletions';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
 import { checkVolumes } from './states/volumes';
-import { builtInKindOf } from './verdict';
 
 export type FindOptions = HistoryOptions & Partial<Pick<PrepareOptions, 'notice'>>;
 
@@ -155,19 +154,16 @@ export async function findObjects(
   // kine shows no deletions, so a whole resource or an earlier state may lack objects.
   if (noHistory && (reason === 'resource' || upTo < latest)) gaps.push({ kind: 'noHistory' });
   if (source.snapshot?.damage) gaps.push({ kind: 'damagedFile' });
-  const objects = [...found.values()];
   return {
-    objects,
+    objects: [...found.values()],
     named: target?.groupResource,
     notDeleted,
     mayHaveNamesake: single && !isChosen && (await mayHaveNamesake(finder, single)),
     revision,
     replacedAt: own?.replacedAt,
-    ownNamespace: own && (await findLivingNamespace(finder, own, objects)),
-    definitions: objects
-      .filter((each) => builtInKindOf(each) === 'CustomResourceDefinition')
-      .filter((each) => each.reason === 'object' || each.revision < window.latest)
-      .map(({ name, revision }) => ({ name, revision })),
+    newest: own && (await findNewest(finder, own, states, found)),
+    // A named CRD counts even if it exists: the source may be a backup from before its deletion.
+    definitions: findDefinitions(finder, states, single ? [] : current),
     held: findHeld(finder, states, current),
     ...earlier,
     lacksHistory: noHistory !== undefined,

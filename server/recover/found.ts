@@ -106,14 +106,9 @@ export interface HeldObject extends ObjectName {
   readonly finalizers: readonly string[];
 }
 
-interface DatedObject extends ObjectName {
+export interface DatedObject extends ObjectName {
   /** In ms since 1970. */
   readonly createdAt: number | undefined;
-}
-
-export interface OwnNamespace {
-  /** A few of the found objects, newest first, and then the Namespace. */
-  readonly newest: readonly DatedObject[];
 }
 
 /** Why the objects may not be all that was asked for. */
@@ -143,11 +138,11 @@ export interface FoundObjects {
   readonly revision?: number | undefined;
   /** Set if the objects are those of an earlier namespace: when an empty one replaced it. */
   readonly replacedAt?: number | undefined;
-  /** The Namespace that was read, unless it is deleted, or one object was named. */
-  readonly ownNamespace?: OwnNamespace | undefined;
+  /** The newest found objects, and then their Namespace. Not if that is deleted, or one object was named. */
+  readonly newest?: readonly DatedObject[] | undefined;
   /** Not looked for in a whole namespace, where all objects go together. */
   readonly held?: readonly HeldObject[];
-  /** The found CRDs that the user named, or that are not in their latest state. */
+  /** The found CRDs that the user named, or that no longer exist. */
   readonly definitions?: readonly Pick<FoundObject, 'name' | 'revision'>[];
   /** Not among the objects, newest first. Without what a recovery would leave out. */
   readonly deletedEarlier: readonly EarlierDeletion[];

@@ -93,6 +93,7 @@ export const usage: Shape = {
   exact: 'boolean',
   total: sizes,
   resources: [{ ...each('string', 'resource prefix'), ...sizes, namespaces: 'array' }],
+  resourcesWithoutCrd: 'array|null',
   otherKeys: 'number',
   verdict: { cause: 'string', sentences: 'array' },
   largestObjects: [{ key: 'string', bytes: 'number' }],
@@ -148,9 +149,7 @@ export const usageByNamespace: Shape = { namespaces: [{ namespace: 'string', ...
 export const usageContents: Shape = {
   contents: {
     ...each('number', 'withOwner withoutOwner unreadable beingDeleted'),
-    ownerKinds: ['string'],
     finalizers: ['string'],
-    hasCrd: 'boolean|null',
     largestField: { field: 'string', share: 'number', managers: 'number|null' },
   },
 };

@@ -83,7 +83,7 @@ export class LargeObjects {
     try {
       const whole = toPrintable(object, { ...options, reveal: true }).value;
       const fields = measureFields(whole, toPrintable(object, options).value);
-      return pathText(findBulkField([fields])?.path ?? []);
+      return pathText(findBulkField([fields])?.steps ?? []);
     } catch (error) {
       if (error instanceof DecodeError) return '';
 

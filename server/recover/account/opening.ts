@@ -31,11 +31,11 @@ export function earlierNamespaceRevision({ search }: Recovery): number | undefin
 }
 
 function namespaceLines({ search }: Recovery): string[] {
-  const { ownNamespace, oldestRevision, deletedEarlier } = search;
+  const { newest, oldestRevision, deletedEarlier } = search;
 
   // The summary then has the revision that includes the earlier namespace.
   const isMadeAgain = deletedEarlier.some((each) => builtInKindOf(each) === 'Namespace');
-  if (ownNamespace === undefined || isMadeAgain) return [];
+  if (newest === undefined || isMadeAgain) return [];
 
   const unseen =
     oldestRevision > 1
@@ -45,7 +45,7 @@ function namespaceLines({ search }: Recovery): string[] {
     ...wrapped(
       `The namespace is not deleted here${unseen}. An object that was made again after the accident has new content, and the old one may need an older backup. The newest objects were created at:`,
     ),
-    ...ownNamespace.newest.map(
+    ...newest.map(
       (each) => `  ${utcTime(each.createdAt)}: ${cellText(listObjects([each], true, false))}`,
     ),
   ];

@@ -2,8 +2,10 @@
 import type { KeyValue } from '#engine/etcd/interfaces';
 import { holdingFinalizers } from '#engine/lists/targets/deletion';
 import { textAt } from '#engine/lists/targets/jsonFields';
-import type { FoundObject, HeldObject, OwnNamespace } from '../found';
+import type { RawKey } from '#engine/sources/history/keyPlaces';
+import type { DatedObject, FoundObject, HeldObject } from '../found';
 import { whyLeftOut } from '../manifests/whyLeftOut';
+import { builtInKindOf } from '../verdict';
 import type { State, StateFinder } from './stateFinder';
 import { rawKey } from './timeline';
 
@@ -26,23 +28,44 @@ export function findHeld(
     });
 }
 
-/** Dates a Namespace that is not deleted, and its newest objects: any of them may have replaced a lost one. */
-export async function findLivingNamespace(
+/** The CRDs of these states that are missing from `current`, made again, or being deleted. */
+export function findDefinitions(
   finder: StateFinder,
-  { kv }: State,
-  objects: readonly FoundObject[],
-): Promise<OwnNamespace | undefined> {
-  if (!(await finder.stillExists(kv))) return undefined;
+  states: readonly State[],
+  current: readonly KeyValue[],
+): Pick<FoundObject, 'name' | 'revision'>[] {
+  const byKey = new Map(current.map((kv) => [rawKey(kv), kv]));
+  return states.flatMap(({ kv, revision }) => {
+    const object = finder.nameOf(rawKey(kv));
+    if (builtInKindOf(object) !== 'CustomResourceDefinition') return [];
 
-  const newest = objects
-    .filter((each) => each.namespace !== '' && !whyLeftOut(each))
-    .map(({ group, resource, namespace, name, value }) => {
-      const createdAt = Date.parse(textAt(value, 'metadata', 'creationTimestamp'));
-      return { group, resource, namespace, name, createdAt };
-    })
-    .filter(({ createdAt }) => !Number.isNaN(createdAt))
-    .sort((a, b) => b.createdAt - a.createdAt)
+    const now = byKey.get(rawKey(kv));
+    const exists = now?.createRevision === kv.createRevision && !finder.isBeingDeleted(now);
+    return exists ? [] : { name: object.name, revision };
+  });
+}
+
+/** Dates the newest objects of a Namespace that is not deleted, and then itself: any may have replaced a lost one. */
+export async function findNewest(
+  finder: StateFinder,
+  own: State,
+  states: readonly State[],
+  found: ReadonlyMap<RawKey, FoundObject>,
+): Promise<DatedObject[] | undefined> {
+  if (!(await finder.stillExists(own.kv))) return undefined;
+
+  const isWanted = ({ kv }: State): boolean => {
+    const object = found.get(rawKey(kv));
+    return object !== undefined && object.namespace !== '' && !whyLeftOut(object);
+  };
+
+  // An encrypted object shows no creation time, but etcd knows its revision.
+  const newest = states
+    .filter(isWanted)
+    .sort((a, b) => Number(b.kv.createRevision - a.kv.createRevision))
     .slice(0, MAX_NEWEST);
-  const own = { ...finder.nameOf(rawKey(kv)), createdAt: finder.creationTime(kv) };
-  return { newest: [...newest, own] };
+  return [...newest, own].map(({ kv }) => ({
+    ...finder.nameOf(rawKey(kv)),
+    createdAt: finder.creationTime(kv),
+  }));
 }

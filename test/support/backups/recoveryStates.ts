@@ -217,16 +217,16 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
   test('finds when the namespace was created, unless one object is named', async (c) => {
     const creationTimestamp = '2026-03-04T05:06:07Z';
     await c.put(NAMESPACE, 'good', { creationTimestamp });
-    await c.put('configmaps/shop/a', 'good', { creationTimestamp });
+    await c.put('configmaps/shop/a');
     for (const query of [{}, { resource: 'cm' }]) {
-      expect((await c.find(query)).ownNamespace?.newest).toMatchObject([
-        { name: 'a', createdAt: Date.parse(creationTimestamp) },
+      expect((await c.find(query)).newest).toMatchObject([
+        { name: 'a', createdAt: undefined },
         { name: 'shop', createdAt: Date.parse(creationTimestamp) },
       ]);
     }
-    expect((await c.find({ resource: 'cm', name: 'a' })).ownNamespace).toBeUndefined();
+    expect((await c.find({ resource: 'cm', name: 'a' })).newest).toBeUndefined();
     await c.put(NAMESPACE);
-    expect((await c.find()).ownNamespace?.newest[1]).toMatchObject({
+    expect((await c.find()).newest?.[1]).toMatchObject({
       name: 'shop',
       createdAt: undefined,
     });

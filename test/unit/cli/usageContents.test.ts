@@ -179,6 +179,17 @@ describe('on etcd', () => {
     expect(await usage.text('usage configmaps')).toContain(`The field ${name} takes`);
   });
 
+  it.each([
+    ['Crate', field(2, text(9)), undefined],
+    ['Secret', field(99, text(9)), undefined],
+    ['Pod', field(2, field(999, text(9))), 'spec'],
+  ])('names no field of a %s that is known only by its number', async (kind, body, name) => {
+    const value = encodeEnvelope('v1', kind, Buffer.concat([field(1, field(1, 'a')), body]));
+    const usage = await onEtcdWith([[`${kind.toLowerCase()}s/yard/a`, value]]);
+    const [resource] = (await usage.json('usage')).resources;
+    expect(resource?.contents).toMatchObject({ largestField: name ? { field: name } : null });
+  });
+
   it('reads the owners of an object in CBOR', async () => {
     // Self-described CBOR: { metadata: { ownerReferences: [{}] } }
     const value = Buffer.from(

@@ -267,25 +267,24 @@ describe('a namespace that is not deleted', () => {
     { ...found('Secret', 'db'), createdAt: Date.UTC(2026, 2, 4, 5, 6, 7) },
     { ...found('Namespace', 'shop'), createdAt: undefined },
   ];
-  const ownNamespace = { newest };
 
   it('comes first, with the compaction and its newest objects', () => {
     const deletedEarlier = [deleted('Secret', 'a', 30)];
-    expect(lines([web], { ownNamespace, deletedEarlier }).join(' ')).toMatch(
+    expect(lines([web], { newest, deletedEarlier }).join(' ')).toMatch(
       /^The namespace is not deleted here, and deletions before the compaction at revision 5 cannot be seen\..* 2026-03-04 05:06:07 UTC: secret\/db +an unknown time: namespace\/shop Printed/,
     );
-    expect(recoveryOf([web], { ownNamespace }).verdict).toBe('complete');
+    expect(recoveryOf([web], { newest }).verdict).toBe('complete');
   });
 
   it('names no compaction if the history is whole', () => {
-    expect(text([web], { ownNamespace, oldestRevision: 1 })).toMatch(/^[^.]* not deleted here\./);
+    expect(text([web], { newest, oldestRevision: 1 })).toMatch(/^[^.]* not deleted here\./);
   });
 
   it.each<[string, Search]>([
     ['one object was named', {}],
     [
       'the history has an earlier one',
-      { ownNamespace, deletedEarlier: [deleted('Namespace', 'shop', 20)] },
+      { newest, deletedEarlier: [deleted('Namespace', 'shop', 20)] },
     ],
   ])('is not mentioned if %s', (_, search) => {
     expect(text([web], search)).not.toContain('not deleted here');

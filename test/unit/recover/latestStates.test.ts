@@ -137,6 +137,24 @@ describe('a CRD', () => {
     expect(stdout).toContain(`name: ${NAME}`);
     expect(summary).not.toContain('of the CRD');
   });
+
+  it.each([
+    ['unchanged', false],
+    ['changed', false],
+    ['marked', true],
+    ['deleted', true],
+    ['made again', true],
+  ])('that was %s after the chosen revision has the command: %s', async (fate, hasCommand) => {
+    const { write, put, remove, run } = await start();
+    const revision = write(PATH, definition());
+    put('ConfigMap', 'later');
+    if (fate === 'deleted' || fate === 'made again') remove(PATH);
+    if (fate === 'changed' || fate === 'made again') write(PATH, definition({ generation: 2 }));
+    if (fate === 'marked') write(PATH, definition(marked('a.example/guard')));
+    const { summary, stdout } = await run(`recover crd --revision=${revision}`);
+    expect(stdout).toContain(`name: ${NAME}`);
+    expect(summary.includes(`The objects of the CRD ${NAME}`)).toBe(hasCommand);
+  });
 });
 
 describe('a namespace', () => {
@@ -144,26 +162,32 @@ describe('a namespace', () => {
     'dates a Secret that was made again: %s',
     async (words) => {
       const { etcd, put, remove, run } = await start();
-      put('Secret', 'undated');
-      for (const [i, name] of ['db', 'a', 'b', 'c'].entries()) {
-        put('Secret', name, { creationTimestamp: `2025-02-0${i + 1}T00:00:00Z` });
-      }
-
+      for (const name of ['db', 'a', 'b', 'c']) put('Secret', name);
       remove('secrets/shop/db');
       put('Secret', 'db', { creationTimestamp: '2026-05-06T07:08:09Z' });
-      etcd.store.compact(
-        put('ConfigMap', 'kube-root-ca.crt', { creationTimestamp: '2026-06-01T00:00:00Z' }),
-      );
+      etcd.store.compact(put('ConfigMap', 'kube-root-ca.crt'));
       const { summary, stdout } = await run(`recover ${words} --show-secrets`);
       expect(summary).toMatch(
         /^The namespace is not deleted here, and deletions before the compaction/,
       );
       expect(summary).toContain(
-        'at: 2026-05-06 07:08:09 UTC: secret/db 2025-02-04 00:00:00 UTC: secret/c 2025-02-03 00:00:00 UTC: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
+        'at: 2026-05-06 07:08:09 UTC: secret/db an unknown time: secret/c an unknown time: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
       );
       expect(stdout).toMatch(/^# The namespace is not deleted here/);
     },
   );
+
+  it('names an encrypted Secret that was made again first', async () => {
+    const { etcd, put, run } = await start();
+    for (const name of ['a', 'b', 'c']) {
+      put('ConfigMap', name, { creationTimestamp: '2025-02-01T00:00:00Z' });
+    }
+
+    etcd.store.put(utf8('/registry/secrets/shop/db'), utf8('k8s:enc:aescbc:v1:key:0123456789'));
+    expect((await run('recover -n shop')).summary).toContain(
+      'created at: an unknown time: secret/db 2025-02-01 00:00:00 UTC: configmap/c',
+    );
+  });
 
   it('that is deleted is not said to exist, even if it was empty', async () => {
     const { remove, run } = await start();

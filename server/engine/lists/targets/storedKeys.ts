@@ -1,6 +1,5 @@
 /** Finds resources and storage roots by their keys, without definitions. */
 import { utf8Lossy } from '#common/cluster/bytes';
-import { sideBySide } from '#common/time/sideBySide';
 import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
 import {
   BUILT_IN,
@@ -163,15 +162,19 @@ function aggregatedGroups(services: readonly string[], definitions: readonly str
 
 /** Those of these custom resources, `PLURAL.GROUP`, that have no CRD although they need one. */
 export async function findWithoutCrd(from: StorageRead, names: string[]): Promise<string[]> {
-  const isDefined = await sideBySide(names, (name) => hasCrd(from, name));
-  const lacking = names.filter((_, i) => !isDefined[i]);
+  // etcd loads each definition whose key it lists, so a single resource asks for its own first.
+  const [first] = names;
+  if (first === undefined || (names.length === 1 && (await hasCrd(from, first)))) return [];
+
+  const defined = await definitionNames(from);
+  const lacking = names.filter((name) => !defined.includes(name));
   if (lacking.length === 0) return [];
 
   // An aggregated API server needs no CRD. If it has an etcd of its own, that has no APIServices.
   const services = await readNamesBelow(from, API_SERVICES);
   if (services.length === 0) return [];
 
-  const aggregated = aggregatedGroups(services, await definitionNames(from));
+  const aggregated = aggregatedGroups(services, defined);
   return lacking.filter((name) => !aggregated.includes(name.slice(name.indexOf('.') + 1)));
 }
 

@@ -2,26 +2,24 @@
 import { sum } from '#common/collections/sum';
 import { isObject } from '#engine/kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { UNDECODED } from '#engine/kube/kinds/draft';
 import { estimateJsonBytes } from '#engine/kube/print/estimateJsonBytes';
-import { listAt } from '#engine/lists/targets/jsonFields';
+import { isSecret } from '#engine/kube/print/secrets';
+import { listAt, textAt } from '#engine/lists/targets/jsonFields';
+import type { LargeField } from '#protocol/reports/etcdUsage';
 import { ITEM, MAX_DEPTH, type Path } from './changes';
 
 /** A smaller field is left out, so that a map of many entries takes no memory. */
 const MIN_SHARE = 0.1;
-
-export interface FieldShare {
-  readonly path: Path;
-  /** Of the object's JSON, from 0 to 1. */
-  readonly share: number;
-}
+const MANAGED_FIELDS = 'metadata.managedFields';
 
 /**
  * Measures an object's large fields. The items of a list count together. A path ends where `masked`
  * hides the names below it.
  */
-export function measureFields(whole: JsonObject, masked = whole): FieldShare[] {
+export function measureFields(whole: JsonObject, masked = whole): LargeField[] {
   const wholeBytes = estimateJsonBytes(whole);
-  const below = (parent: Path, values: JsonValue[], shown: JsonValue[]): FieldShare[] => {
+  const below = (parent: Path, values: JsonValue[], shown: JsonValue[]): LargeField[] => {
     // The names inside managedFields would read like the object's own fields.
     if (parent.length === MAX_DEPTH || parent.at(-1) === 'managedFields') return [];
 
@@ -31,23 +29,40 @@ export function measureFields(whole: JsonObject, masked = whole): FieldShare[] {
       const shownInner = shownChildren.get(name);
       if (share < MIN_SHARE || shownInner === undefined) return [];
 
-      const path = [...parent, name];
-      return [{ path, share }, ...below(path, inner, shownInner)];
+      const steps = [...parent, name];
+      return [{ steps, share }, ...below(steps, inner, shownInner)];
     });
   };
 
   return below([], [whole], [masked]);
 }
 
+/** Measures the fields of an object that a usage report may name. */
+export function measureObject(json: JsonObject, kind = textAt(json, 'kind')): LargeField[] {
+  const mayName = ({ steps }: LargeField): boolean => {
+    // The names of a Secret's entries and annotations may be secret too.
+    if (isSecret({ kind })) return steps.length === (steps[0] === 'metadata' ? 2 : 1);
+
+    // Every small object is mostly metadata.
+    return steps.join('.') !== 'metadata' && !steps.includes(ITEM);
+  };
+
+  const names = listAt(json, 'metadata', 'managedFields').map((each) => textAt(each, 'manager'));
+  const managers = new Set(names).size;
+  return measureFields(json)
+    .filter((field) => mayName(field) && !field.steps.includes(UNDECODED))
+    .map((field) => (field.steps.join('.') === MANAGED_FIELDS ? { ...field, managers } : field));
+}
+
 /** The deepest field that holds half of these objects on average. Each is given by its large fields. */
-export function findBulkField(objects: readonly (readonly FieldShare[])[]): FieldShare | undefined {
-  return [...Map.groupBy(objects.flat(), ({ path }) => JSON.stringify(path)).values()]
+export function findBulkField(objects: readonly (readonly LargeField[])[]): LargeField | undefined {
+  return [...Map.groupBy(objects.flat(), ({ steps }) => JSON.stringify(steps)).values()]
     .map((same) => ({
-      path: same[0]?.path ?? [],
+      ...same.reduce((a, b) => ((b.managers ?? 0) > (a.managers ?? 0) ? b : a)),
       share: sum(same.map(({ share }) => share)) / objects.length,
     }))
     .filter(({ share }) => share >= 1 / 2)
-    .sort((a, b) => b.path.length - a.path.length)[0];
+    .sort((a, b) => b.steps.length - a.steps.length)[0];
 }
 
 /** The values one level further down, by their step in a path. */

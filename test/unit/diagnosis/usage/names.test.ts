@@ -53,7 +53,7 @@ async function measure(
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: ({ isDeleted }) => Promise.resolve(isDeleted ? {} : { writer: 'kneader' }),
     findMainAuthor: () => Promise.resolve(undefined),
-    measureFields: () => Promise.resolve(undefined),
+    measureFields: () => Promise.resolve([]),
   });
   const resources = breakdown.groups.map(({ resource, live }) =>
     resourceUsage(resource, live.bytes),

@@ -132,3 +132,13 @@ it('lists no other definitions to see that a resource has its own', async () => 
   expect(await findWithoutCrd(from, ['t1s.example.com'])).toEqual([]);
   expect(etcd.count.loadedKeys).toBe(1);
 });
+
+it.each([
+  [0, 0],
+  [40, 1],
+])('checks the CRDs of %i resources in %i requests', async (count, requests) => {
+  const etcd = etcdOf(definitions(50));
+  const names = times(count, (i) => `t${i}s.example.com`);
+  expect(await findWithoutCrd({ etcd, root: '/registry', signal }, names)).toEqual([]);
+  expect(etcd.count.requests).toBe(requests);
+});
