@@ -33,19 +33,19 @@ const FIRST_STEPS: Steps = {
   },
   own: {
     title: 'Connect to your own cluster',
-    text: 'A kubeconfig is enough, even with a role for one namespace. Connect to a context, press List Pods, and then See the pages double. Connect… also opens an etcd or a snapshot, where each request is measured. To compare several kubectl commands, paste them into a query file. The extension only reads.',
+    text: 'A kubeconfig is enough, even with a role for one namespace. Connect to a context, press List Pods, and then See what a selector costs. Connect… also opens an etcd or a snapshot, where each request is measured. To compare several kubectl commands, paste them into a query file. The extension only reads.',
     buttons: [
       commandLink('List resources', 'listResources'),
       commandLink('Connect…', 'connect'),
       commandLink('New query file', 'newQueryFile', BESIDE),
     ],
     altText:
-      'Three clicks, on a context, on List Pods and on See the pages double, give four pages that double from 5 to 40 keys',
+      'Three clicks, on a context, on List Pods and on See what a selector costs, give four pages that double from 5 to 40 keys',
     completionEvents: ['onContext:etcdList.ownConnected'],
   },
   token: {
     title: 'Read a continue token',
-    text: "A page ends with a token that says where the next page starts, and at which revision. See it in the panel's Token tab, or hover over it in a log.",
+    text: "A page ends with a token that says where the next page starts, and at which revision. See it in the panel's Continue token tab, or hover over it in a log.",
     buttons: [commandLink('Inspect an example', 'inspectToken', EXAMPLE_TOKEN, BESIDE)],
     altText:
       'A token holds the last key of its page and a revision, and expires when etcd compacts that revision',

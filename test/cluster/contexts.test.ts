@@ -159,7 +159,7 @@ describe.skipIf(under === undefined)('--context', () => {
   it("works out etcd's pages for a user without the metrics", async () => {
     const { stderr } = await run('get', 'pods', '-l', 'no-such', '--limit=10', '--context=reader');
     expect(stderr).toMatch(
-      /^Your API server \(Kubernetes 1\.\d+, (?:default settings|worked out)\) reads /m,
+      /^Your API server \(Kubernetes 1\.\d+, (?:default settings|worked out|estimated)\) reads /m,
     );
     expect(stderr).toMatch(/reads? 61 keys from etcd in 3 requests\.$/m);
     expect(stderr).toMatch(

@@ -526,8 +526,8 @@ describe('the history of 1.6.0', () => {
   const entries = new History(remembered(costStorage.workspaceState)).entries();
 
   it.each([
-    ['staging', 'pods', '5', '0 keys · by default → 5 Pods · 7.2 kB · 47 ms'],
-    ['staging', 'pods', '', '0 keys · by default → 10 Pods · 14.1 kB · 39 ms'],
+    ['staging', 'pods', '5', '0 keys · with default settings → 5 Pods · 7.2 kB · 47 ms'],
+    ['staging', 'pods', '', '0 keys · with default settings → 10 Pods · 14.1 kB · 39 ms'],
     ['staging', 'events', '2', '14 keys · 3 requests · worked out → 2 Events · 1.4 kB · 35 ms'],
     // After Next page.
     [
@@ -552,10 +552,10 @@ describe('the history of 1.6.0', () => {
     // 1.6.0 only guessed that the watch cache served the later pages.
     ['staging', 'pods', '4', 'keys unknown → 10 Pods · 3 pages · 14.4 kB · 74 ms'],
     ['staging', 'pods', '3', 'keys unknown → 6 Pods · 2 pages · 8.7 kB · 106 ms'],
-    ['plane', 'pods', '5', '35 keys · 3 requests · 31.3 kB → 5 Pods · 63 ms'],
-    ['plane', 'events', '5', '35 keys · 3 requests · 13.0 kB → 5 Events · 66 ms'],
-    ['plane', 'pods', '4', '56 keys · 6 requests · 50.1 kB → 8 Pods · 110 ms'],
-    ['guarded', 'pods', '2', '254 keys · 7 requests · 63.5 kB → 2 Pods · 407 ms'],
+    ['plane', 'pods', '5', '35 keys · 3 requests · 31.3 kB · measured → 5 Pods · 63 ms'],
+    ['plane', 'events', '5', '35 keys · 3 requests · 13.0 kB · measured → 5 Events · 66 ms'],
+    ['plane', 'pods', '4', '56 keys · 6 requests · 50.1 kB · measured → 8 Pods · 110 ms'],
+    ['guarded', 'pods', '2', '254 keys · 7 requests · 63.5 kB · measured → 2 Pods · 407 ms'],
   ])('has the cost of the run on %s of %s with the limit "%s"', (name, resource, limit, plan) => {
     const entry = entries.find(
       ({ connection, query }) =>
@@ -571,11 +571,11 @@ describe('the history of 1.7.0', () => {
   const withLimit = (limit: string) => entries.find(({ query }) => query.limit === limit)!;
 
   it.each([
-    ['5', 1, '0 keys · by default → 5 Pods · 7.2 kB · 36 ms'],
-    ['3', 2, '0 keys · by default → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
+    ['5', 1, '0 keys · with default settings → 5 Pods · 7.2 kB · 36 ms'],
+    ['3', 2, '0 keys · with default settings → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
     ['12', 'all', '30 keys · 3 requests · worked out → 30 Events · 3 pages · 17.4 kB · 54 ms'],
-    ['2', 1, '254 keys · 7 requests · 63.5 kB → 2 Pods · 144 ms'],
-    ['20', 2, '40 keys · 2 streams · 10.0 kB → 40 Pods · 2 pages · 120 ms'],
+    ['2', 1, '254 keys · 7 requests · 63.5 kB · measured → 2 Pods · 144 ms'],
+    ['20', 2, '40 keys · 2 streams · 10.0 kB · measured → 40 Pods · 2 pages · 120 ms'],
   ])('has the cost of the run with the limit %s, and its pages: %s', (limit, extent, plan) => {
     const entry = withLimit(limit);
     expect([listOfEntry(entry).extent, planText(pastRun(entry))]).toEqual([extent, plan]);
@@ -606,7 +606,7 @@ describe("the state of the panel's tab", () => {
   it('of 0.4.0 restores the figures, the chart and the pin', () => {
     const { run, pinned } = open(panelStates['0.4.0']);
     expect(run?.at).toBe(panelStates['0.4.0'].run.entry.at);
-    expect(planText(run!)).toBe('30 keys · 1 stream · 60.0 kB → 30 Pods · 12 ms');
+    expect(planText(run!)).toBe('30 keys · 1 stream · 60.0 kB · measured → 30 Pods · 12 ms');
     expect(chartContent(run!)?.drawing.pages.map(({ keys }) => keys)).toEqual([10, 20]);
     expect(figureTexts(pinned!)).toEqual(['2 API requests', '60 scanned', '40.0 kB']);
     expect(pinned?.keys).toBe(0);
@@ -627,7 +627,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from VS Code's storage, after two runs of that release on the demo.
   it('of 0.9.0 restores the last and the pinned run, which have no counted keys', () => {
     const { run, pinned } = open(panelStates['0.9.0']);
-    expect(planText(run!)).toBe('1,270 keys · 7 requests · 3.5 MB → 10 Pods · 317 ms');
+    expect(planText(run!)).toBe('1,270 keys · 7 requests · 3.5 MB · measured → 10 Pods · 317 ms');
     const pageSizes = chartContent(run!)?.drawing.pages.map(({ keys }) => keys);
     expect(pageSizes).toEqual([10, 20, 40, 80, 160, 320, 640]);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '635 keys', '1.7 MB']);
@@ -638,7 +638,7 @@ describe("the state of the panel's tab", () => {
     const state = panelStates['1.0.0 on an etcd'];
     const { run, pinned } = open(state);
     expect(run).toMatchObject({ requests: state.run.entry.requests, total: state.run.entry.total });
-    expect(planText(run!)).toBe('75 keys · 4 requests · 67.5 kB → 5 Pods · 114 ms');
+    expect(planText(run!)).toBe('75 keys · 4 requests · 67.5 kB · measured → 5 Pods · 114 ms');
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
       pages: [5, 10, 20, 40].map((keys) => ({ keys })),
       pinned: [2, 4, 8, 16].map((keys) => ({ keys })),
@@ -681,7 +681,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.3.0.json.
   it("of 1.3.0 restores a context's scanned objects, and a pinned run on an etcd", () => {
     const { run, pinned } = open(panelStates['1.3.0']);
-    expect(planText(run!)).toBe('0 keys · by default → 5 Pods · 7.2 kB · 90 ms');
+    expect(planText(run!)).toBe('0 keys · with default settings → 5 Pods · 7.2 kB · 90 ms');
     expect(figuresOf(run!).scanned).toBe(60);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
@@ -724,7 +724,7 @@ describe("the state of the panel's tab", () => {
       ['the update', updated],
       ['one more reload', open(JSON.parse(JSON.stringify(savedState(updated))))],
     ])('has a run on a context and a pinned run on an etcd after %s', (_, { run, pinned }) => {
-      expect(planText(run!)).toBe('0 keys · by default → 5 Pods · 7.2 kB · 47 ms');
+      expect(planText(run!)).toBe('0 keys · with default settings → 5 Pods · 7.2 kB · 47 ms');
       expect(planOfRun(run!).yours).toMatchObject({
         version: '1.34',
         lane: { work: { scanned: 60 } },
@@ -757,7 +757,7 @@ describe("the state of the panel's tab", () => {
     const updated = open(panelStates['1.7.0']);
     const reloaded = open(JSON.parse(JSON.stringify(savedState(updated))));
     for (const { run, pinned } of [updated, reloaded]) {
-      expect(planText(run!)).toBe('0 keys · by default → 5 Pods · 7.2 kB · 36 ms');
+      expect(planText(run!)).toBe('0 keys · with default settings → 5 Pods · 7.2 kB · 36 ms');
       expect(figuresOf(run!).scanned).toBe(60);
       expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
       expect(chartContent(run!, pinned)?.drawing).toMatchObject({

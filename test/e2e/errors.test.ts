@@ -47,7 +47,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.quickInput.getByText('Paste an error').waitFor();
     await code.answer(goodToken);
     const panel = await ListPanel.find(code);
-    const inspector = panel.frame.getByRole('tabpanel', { name: 'Token' });
+    const inspector = panel.frame.getByRole('tabpanel', { name: 'Continue token' });
     const revision = inspector.getByRole('group', { name: 'Token fields' }).locator('input').nth(1);
     await expect.poll(() => revision.inputValue()).toBe('84213');
   });

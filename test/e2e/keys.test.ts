@@ -88,7 +88,7 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await panel.focused();
     await panel.field('labels').and(panel.frame.locator(':focus')).waitFor();
     await tabTo(code, panel.tab('Results'));
-    await tabTo(code, panel.tab('Token'), 'ArrowRight');
+    await tabTo(code, panel.tab('Continue token'), 'ArrowRight');
     await tabTo(code, panel.frame.getByText('Inspect another token'));
     await keyboard.press('Enter');
     await tabTo(code, panel.field('Continue token'));

@@ -23,7 +23,7 @@ const TEAMS: readonly Team[] = [
   { name: 'shop', apps, mayRead },
   { name: 'three', apps: { api: 2, web: 1 }, mayRead: [...mayRead, 'configmaps'] },
 ];
-const LINK = /^See the pages double: (\S+), limit (\d+)$/;
+const LINK = /^See what a selector costs: (\S+), limit (\d+)$/;
 
 const missing =
   requireOrSkip('Kubernetes', findKubernetes(), 'see test/README.md') || etcdMissing('3.7');

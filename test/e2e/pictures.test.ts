@@ -211,7 +211,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await panel.grid.getByRole('columnheader', { name: 'STATUS' }).waitFor();
     await panel.run();
     await resize(code, 1000);
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await panel.frame.getByText('Still valid on demo when checked').waitFor();
     const last = panel.frame.getByText('Inspect another token');
     await crop(code, 'token', [tabs(code), last], 10);

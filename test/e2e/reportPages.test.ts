@@ -57,7 +57,7 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     }
     await openWalkthrough(code);
     await showsPicture('List the nginx Pods', '12,700 keys');
-    await showsPicture('Connect to your own cluster', 'See the pages double');
+    await showsPicture('Connect to your own cluster', 'See what a selector costs');
     await showsPicture('Read a continue token', 'feed-proxy');
     await showsPicture('Check your selectors', 'Did you mean checkout?');
     await showsPicture('Stream a list with RangeStream', 'many chunks');

@@ -149,7 +149,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
   it('of a run are in the Token tab, page by page', async () => {
     const panel = await ListPanel.open(workbench());
     await panel.run({ resource: 'pods', labels: '', limit: '10', 'continue token': '' });
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     const shown = panel.region('Token of this run');
     for (const name of [
       /^Continues after \S+\/\S+$/,

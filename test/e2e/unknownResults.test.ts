@@ -72,7 +72,7 @@ describe.skipIf(etcdMissing('3.7'))('results', () => {
       const panel = await ListPanel.open(workbench());
       await panel.connect('shop');
       await panel.run({ resource: 'pods', labels: 'app=probe', limit: '1' });
-      await says(panel, 'so requests double in size to find 1 match.');
+      await says(panel, 'so requests double in size until 1 key matches.');
     });
 
     it('warns of the pipe of a pasted command', async () => {

@@ -26,13 +26,14 @@ describeVSCode([newestVSCode], options, (workbench) => {
       dialog(code).getByRole('button', { name: 'Fill the watch cache', exact: true }).click(),
     );
     const caches = panel.region('Watch caches');
-    const line = caches.getByText(/^Watch cache of pods · ready · 2,000 objects · /);
-    await line.waitFor();
-    expect(await line.innerText()).toMatch(
-      / objects · [\d.]+ MiB of at most 256 MiB · revision [\d,]+ · \d+ snapshots?$/,
+    const line = caches.getByText(
+      /^This extension's local watch cache of pods · ready · 2,000 objects · /,
     );
+    await line.waitFor();
+    expect(await line.innerText()).toMatch(/ objects · [\d.]+ MiB of at most 256 MiB$/);
+    expect(await line.getAttribute('title')).toMatch(/^At revision \d+, with \d+ snapshots? in /);
     await panel.totalsSay(/^10 Pods from 0 keys /);
-    await panel.totals.getByText(/ in our cache$/).waitFor();
+    await panel.totals.getByText(/ in local cache$/).waitFor();
     await code.screenshot('ready');
 
     await panel.choose('Serve from', 'etcd');
@@ -40,7 +41,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const totals = await panel.totalsText();
     expect(totals).toMatch(/^10 Pods from 10 keys .* Evaluated 10 objects/);
     expect(totals).not.toContain('watch cache');
-    await panel.button('Stop cache of pods').click();
+    await panel.button('Stop local cache of pods').click();
     await caches.waitFor({ state: 'hidden' });
     expect(code.panelErrors).toEqual([]);
   });

@@ -134,7 +134,7 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
     const file = await inQueryFile((await connected())[0], asked, follow);
     const line = await onCommandLine(etcd, asked, follow);
 
-    const [read, took, size, rows] = planText(run).split(/ [·→] /);
+    const [read, took, size, , rows] = planText(run).split(/ [·→] /);
     const returned = asked.labelSelector === '' ? keys : 0;
     const asRequests = took?.replace('stream', 'request');
     expect([read, asRequests, rows]).toEqual([`${keys} keys`, requests, `${returned} Pods`]);

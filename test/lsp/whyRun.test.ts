@@ -120,7 +120,7 @@ it('claims no doubling where there was none', async () => {
     /etcd sent all keys in one reply of 2\.\d MB\.$/,
   );
   const cached = await list({ labelSelector: 'app=nginx', limit: '', serveFrom: 'watchCache' });
-  expect(whyRun(cached)).toMatch(/^Our watch cache answered this run from memory/);
+  expect(whyRun(cached)).toMatch(/^The local watch cache answered this run from memory/);
   expect(givenByRun(cached)).toBeUndefined();
   const next = await list({ limit: '100', continueToken: page.total!.continue });
   expect(givenByRun(next)).toBeUndefined();

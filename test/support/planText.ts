@@ -4,7 +4,7 @@ import { gotDetails, laneLabels } from '#protocol/wording/planLabels';
 import type { Run } from '../../webview/panel/run/run';
 import { planOfRun } from '../../webview/panel/run/runPlan';
 
-/** The lane that ran, as in `12,700 keys · 7 requests · 24.8 MB → 100 Pods · 312 ms`. Only an API server's lane has its basis. */
+/** The lane that ran, as in `12,700 keys · 7 requests · 24.8 MB · measured → 100 Pods · 312 ms`. */
 export function planText(run: Run): string {
   const plan = planOfRun(run);
   const {
@@ -13,5 +13,5 @@ export function planText(run: Run): string {
     basis = '',
     rows = '',
   } = laneLabels(plan).find((lane) => lane.hasRun) ?? {};
-  return `${joined([keys, ...details, run.served ? basis : ''])} → ${joined([rows, ...gotDetails(plan)])}`;
+  return `${joined([keys, ...details, basis])} → ${joined([rows, ...gotDetails(plan)])}`;
 }

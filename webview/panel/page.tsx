@@ -58,7 +58,7 @@ function Panel({ grid, announcer, ...view }: PanelProps): VNode {
           { tab: 'rows', title: 'Results', content: rows },
           { tab: 'roundTrips', title: 'Requests', content: <RequestsTab {...view} /> },
           { tab: 'explain', title: 'Explain', content: <ExplainTab {...view} /> },
-          { tab: 'token', title: 'Token', content: <TokenTab {...view} /> },
+          { tab: 'token', title: 'Continue token', content: <TokenTab {...view} /> },
         ]}
       >
         <RunOf {...view} />

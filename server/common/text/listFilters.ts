@@ -71,7 +71,7 @@ export const TEXT_FILTER = {
   label: 'contains',
   description:
     "Keep objects with this exact text in a value or a map's key; kubectl has no such flag",
-  placeholder: 'any text',
+  placeholder: 'in any field',
   noun: 'content',
   inApiServer: false,
   // An assistant could guess an object's content piece by piece, from the names that match.

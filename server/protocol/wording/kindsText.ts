@@ -53,7 +53,7 @@ export function nothingFoundText(record: KindsSearched): string {
 export function coverageText(record: KindsSearched): string {
   const { clusterScoped, computed } = record;
   const searched = `searched ${searchedText(record)}`;
-  const more = `all namespaces would add ${thousands(clusterScoped)} more, such as ClusterRoles`;
+  const more = `to add ${counted(clusterScoped, 'cluster-scoped kind')}, such as ClusterRoles, search all namespaces`;
   const parts = clusterScoped > 0 ? [`${searched} of this namespace`, more] : [searched];
   if (record.secretsAsMetadata) parts.push('in Secrets, only the metadata is searched');
   if (computed.length > 0) {

@@ -157,7 +157,7 @@ export class ListPanel {
     );
   }
 
-  tab = (name: 'Results' | 'Requests' | 'Token' | 'Explain'): Locator =>
+  tab = (name: 'Results' | 'Requests' | 'Continue token' | 'Explain'): Locator =>
     this.frame.getByRole('tab', { name, exact: true });
 
   region = (name: string): Locator => this.frame.getByRole('region', { name, exact: true });

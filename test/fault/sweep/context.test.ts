@@ -225,8 +225,8 @@ const cases: Case[] = [
     shows: /Did you mean/i,
     gaps: [
       // Without the probe, or the version that it needs, the plan rests on the rules and says so.
-      { request: /probe/, says: /by default|not worked out/ },
-      { ...VERSION, says: /version could not be read|by default|not worked out/ },
+      { request: /probe/, says: /by default|default settings|not worked out/ },
+      { ...VERSION, says: /version could not be read|by default|default settings|not worked out/ },
       ETCD_PAGES,
       { request: /limit=8/, says: /labels could not be read/ },
     ],
@@ -380,7 +380,12 @@ const cases: Case[] = [
   {
     ...editor('measuring', measuring),
     shows: /sample/,
-    gaps: [{ request: /^\/metrics/, says: /^Your API server .*(?:default settings|worked out)/m }],
+    gaps: [
+      {
+        request: /^\/metrics/,
+        says: /^Your API server .*(?:default settings|worked out|estimated)/m,
+      },
+    ],
     faults: FEW_FAULTS,
   },
   { ...editor('overview', overviewPage), shows: /pods/, gaps: WATCHED_SERVER, faults: FEW_FAULTS },

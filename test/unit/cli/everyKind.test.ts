@@ -65,7 +65,7 @@ describe('the rows', () => {
     expect(lists[0]?.query.get('labelSelector')).toBe('preview=pr-9');
     expect(stderr).toMatch(/^17 requests to the API server · \S+ kB of metadata · /m);
     expect(stderr).toContain(
-      'note: searched all 9 kinds of this namespace; all namespaces would add 3 more, such as ClusterRoles\n',
+      'note: searched all 9 kinds of this namespace; to add 3 cluster-scoped kinds, such as ClusterRoles, search all namespaces\n',
     );
   });
 

@@ -98,8 +98,8 @@ describe.each(MOMENTS)('what 1.8.0 stored, after %s', (_, isReloaded) => {
     expect(entries.map((entry) => planText(pastRun(entry)))).toEqual([
       LAST_PLAN,
       'keys unknown → 12 Pods · 1.5 kB · 8.3 ms',
-      '12 keys · 4 requests · 2.0 kB → 1 Pod · 67 ms',
-      '5 keys · 1 stream · 798 B → 5 Pods · 93 ms',
+      '12 keys · 4 requests · 2.0 kB · measured → 1 Pod · 67 ms',
+      '5 keys · 1 stream · 798 B · measured → 5 Pods · 93 ms',
     ]);
   });
 
@@ -121,7 +121,7 @@ describe.each(MOMENTS)('what 1.9.0 stored, after %s', (_, isReloaded) => {
   const memory = remembered(saved);
   if (isReloaded) startWindow(memory, storedBy190, connection);
   const connections = startWindow(memory, storedBy190, connection);
-  const lastPlan = '8 keys · 2 streams · 1.3 kB → 8 Pods · 2 pages · 39 ms';
+  const lastPlan = '8 keys · 2 streams · 1.3 kB · measured → 8 Pods · 2 pages · 39 ms';
 
   it('has the connection with its password', async () => {
     expect(connections.sources()[0]).toMatchObject({ source });
@@ -137,7 +137,7 @@ describe.each(MOMENTS)('what 1.9.0 stored, after %s', (_, isReloaded) => {
     expect(entries.map((entry) => listOfEntry(entry).extent)).toEqual([2, 'all', 2]);
     expect(entries.map((entry) => planText(pastRun(entry)))).toEqual([
       lastPlan,
-      '16 keys · 4 requests · 2.6 kB → 4 Pods · 2 pages · 65 ms',
+      '16 keys · 4 requests · 2.6 kB · measured → 4 Pods · 2 pages · 65 ms',
       'keys unknown → 4 Pods · 2 pages · 1.3 kB · 26 ms',
     ]);
   });

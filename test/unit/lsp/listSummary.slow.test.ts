@@ -68,6 +68,11 @@ describe('the counts', () => {
     expect(cheaper.find(({ name }) => name === 'protobuf')?.sent).toMatch(/^~2\d0 kB$/);
   });
 
+  it('are not needed to say what the seats of flow control are', () => {
+    const { costs } = afterRun(NGINX, {});
+    expect(costs.at(-1)?.text).toMatch(/^takes a share of the server's concurrency limit: up to/);
+  });
+
   it("have the size of kubectl's table if kubectl asks for one, and not that of the run", () => {
     const { answer, figures } = afterRun(TABLE, { counts: cache, continue: '' });
     expect(answer).toMatch(/It sends 100 Pods \(.* as a table\)/);

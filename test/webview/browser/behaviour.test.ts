@@ -440,7 +440,7 @@ describe.skipIf(noBrowser)('the panel', () => {
 
   it('shows and runs a query that the host sends', async () => {
     await open();
-    await panel.page.getByRole('tab', { name: 'Token' }).click();
+    await panel.page.getByRole('tab', { name: 'Continue token' }).click();
     const query = { ...emptyQuery, resource: 'nodes', limit: '7', continueToken: 'eyJ2' };
     panel.host.notify('runQuery', { handle: panel.host.handle, query, follow: true });
     await expect
@@ -456,12 +456,12 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('wraps around the tabs with the arrow keys, and leaves Token when a list starts', async () => {
     await open();
     const selected = () => panel.page.getByRole('tab', { selected: true }).innerText();
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     for (const [key, tab] of [
       ['ArrowRight', 'Results'],
-      ['ArrowLeft', 'Token'],
+      ['ArrowLeft', 'Continue token'],
       ['Home', 'Results'],
-      ['End', 'Token'],
+      ['End', 'Continue token'],
     ] as const) {
       await panel.page.keyboard.press(key);
       await expect.poll(selected).toBe(tab);
@@ -668,10 +668,10 @@ describe.skipIf(noBrowser)('the panel', () => {
     });
     const focused = () =>
       panel.page.evaluate(() => document.activeElement?.getAttribute('aria-label'));
-    await panel.focus('Stop cache of pods');
+    await panel.focus('Stop local cache of pods');
     panel.host.notify('watchCaches', [data.watchCache({ resource: 'pods' })]);
-    await panel.button('Stop cache of nodes').waitFor({ state: 'detached' });
-    expect(await focused()).toBe('Stop cache of pods');
+    await panel.button('Stop local cache of nodes').waitFor({ state: 'detached' });
+    expect(await focused()).toBe('Stop local cache of pods');
   });
 
   it('restores the focus when the window regains it', async () => {
@@ -736,7 +736,7 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('restores its saved state', async () => {
     await open();
     await panel.textbox('labels').fill('app=nginx');
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     const saved = await until(() =>
       panel.page.evaluate(() =>
         JSON.stringify(window.savedState).includes('"token"') ? window.savedState : undefined,
@@ -745,7 +745,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.close();
     await open({ saved });
     expect(await panel.textbox('labels').inputValue()).toBe('app=nginx');
-    expect(await panel.tab('Token').getAttribute('aria-selected')).toBe('true');
+    expect(await panel.tab('Continue token').getAttribute('aria-selected')).toBe('true');
   });
 
   it('connects, lists, copies and pages with the keyboard alone', async () => {

@@ -63,7 +63,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await footerSays(panel, '100 rows');
     const withRows = await topOf(panel, '.grid-tools');
     steps[1]!();
-    await panel.says('by default');
+    await panel.says('with default settings');
     return [withRows - atStart, (await topOf(panel, '.grid-tools')) - withRows];
   }
 
@@ -115,9 +115,9 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await panel.button('Next page').click();
     await panel.page.locator('.chart .page-start').waitFor({ state: 'attached' });
     expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
-      '1,450 evaluated (later pages read 250 keys again)',
-      'next page of rows',
-      'asked for, not read',
+      '1,450 checked (later pages read 250 keys again)',
+      'end of a page of rows',
+      'unfilled part of a request',
     ]);
     await takePictures(panel, 'legend');
   });

@@ -101,7 +101,7 @@ describe.skipIf(noBrowser)('above the rows', () => {
     expect(await strip.count()).toBe(0);
     expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
       'fetched',
-      'not evaluated',
+      'not checked',
       'matched',
     ]);
   });

@@ -46,13 +46,13 @@ describe.skipIf(noBrowser)('the panel', () => {
       await open(withContext(served.forbidden), { width: 1400, height: 620 });
       await allPages(panel);
       expect(await panel.lanes()).toEqual([
-        '0 keys by default → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
+        '0 keys with default settings → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
       ]);
       expect(await textOf('.plan-note')).toBe(
-        "Each page scans the cache again, so an object can count more than once. The API server's own counters are unknown: this user may not read /metrics.",
+        "Your API server scans its cache again for each page, so an object can count more than once. The API server's own counters are unknown: this user may not read /metrics.",
       );
       expect(await panel.page.locator('.chart-box .bar').count()).toBe(0);
-      expect(await textOf('.strip-labels')).toBe('3,003 evaluated');
+      expect(await textOf('.strip-labels')).toBe('3,003 checked');
       await panel.unfold('More');
       expect(await panel.button('Run with server counters').count()).toBe(0);
       await panel.page.getByRole('columnheader', { name: 'JSON SIZE' }).waitFor();
@@ -73,10 +73,10 @@ describe.skipIf(noBrowser)('the panel', () => {
         .poll(() => panel.page.locator('.chart-box .size').allTextContents())
         .toEqual(['100', '200', '400', '800']);
       expect(await textOf('.chart-fold')).toBe(
-        'Without a cache: etcd cannot filter by label, so requests double in size to find 100 matches.',
+        'Without a cache: etcd cannot filter by label, so requests double in size until 100 keys match.',
       );
       expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
-        '1,200 evaluated',
+        '1,200 checked',
         '300 fetched, not needed',
         '1,503 not read',
       ]);

@@ -14,7 +14,7 @@ import { themes } from '../support/themes';
 
 const current = { ...served.contextChoice('shop-dev'), isCurrent: true as const };
 const inShop = Object.assign(served.onContext('shop-dev'), { contextNamespace: 'shop' });
-const LINK = 'See the pages double: app=reports, limit 2';
+const LINK = 'See what a selector costs: app=reports, limit 2';
 
 /** The user may list Pods, but not Events. */
 const onlyPods: ListScript = ({ query }, emit) => {

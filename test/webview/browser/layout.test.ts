@@ -261,7 +261,7 @@ describe.skipIf(noBrowser)('the layout', () => {
     await show(200);
     const inSight = [
       panel.button('More'),
-      ...['Results', 'Requests', 'Explain', 'Token'].map(panel.tab),
+      ...['Results', 'Requests', 'Explain', 'Continue token'].map(panel.tab),
     ];
     for (const each of inSight) {
       const { right, height } = await box(each);

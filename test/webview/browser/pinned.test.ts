@@ -55,7 +55,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await panel.textbox('namespace').press('Enter');
     await panel.page.getByText('Difference').waitFor();
     expect(await rowsOf(panel)).toEqual([
-      ['Run', 'Requests', 'Server read', 'Received'],
+      ['Run', 'Requests', 'From etcd or cache', 'Size of replies'],
       ['Pinned', 'pods -l app=nginx limit 100', '7 requests', '12,700 keys', '24.8 MB', '×'],
       ['Now', 'pods in web -l app=nginx limit 100', '3 requests', '700 keys', '1.4 MB'],
       ['Difference', '57 % fewer', '94 % fewer', '94 % less'],
@@ -205,7 +205,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await panel.page.getByText('Old figures: read at 12:00.').waitFor();
     expect(await rowsOf(panel)).toEqual(await rowsOf(first));
     await expect.poll(() => panel.page.locator('.chart-box .bar').count()).toBe(7);
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await panel.page.getByText('The token of this run was not stored.').waitFor();
     for (const method of ['list', 'measure', 'decodeToken'] as const) {
       expect(panel.host.called(method)).toEqual([]);

@@ -24,7 +24,7 @@ interface PlanState {
   readonly note?: string;
 }
 
-const OURS = '12,700 keys 7 requests · 24.8 MB · measured → This run as a server without a cache';
+const OURS = '12,700 keys 7 requests · 24.8 MB · measured → This run direct read, without a cache';
 const GOT = '100 Pods 312 ms';
 const ONE_REPLY = '100 Pods 230.0 kB · 45 ms';
 const TWO_REPLIES = '200 Pods 2 pages · 460.0 kB · 99 ms';
@@ -39,7 +39,7 @@ const STATES = {
     source: 'etcd',
     cost: costOf(inCache(20_000)),
     lanes: [
-      '0 keys by default → Your API server 1.34 would scan 20,000 in cache',
+      '0 keys with default settings → Your API server 1.34 would scan 20,000 in cache',
       `${OURS} → ${GOT}`,
     ],
   },
@@ -54,7 +54,7 @@ const STATES = {
     query: { resourceVersion: '0' },
     cost: costOf(inCache(20_000), { yours: { ignoresLimit: true, rows: 200 } }),
     lanes: [
-      '0 keys by default → Your API server 1.34 would scan 20,000 in cache → 200 Pods',
+      '0 keys with default settings → Your API server 1.34 would scan 20,000 in cache → 200 Pods',
       `${OURS} → ${GOT}`,
     ],
     note: 'With resourceVersion=0, its watch cache ignores the limit. To get pages, leave out resourceVersion=0.',
@@ -68,7 +68,7 @@ const STATES = {
     source: 'context',
     cost: firstPageCost,
     lanes: [
-      '0 keys by default → Your API server 1.34 scans 3,003 in cache',
+      '0 keys with default settings → Your API server 1.34 scans 3,003 in cache',
       `1,500 keys 4 requests · worked out → Without a cache for comparison, not run → ${ONE_REPLY}`,
     ],
   },
@@ -105,13 +105,26 @@ const STATES = {
     source: 'context',
     follow: true,
     cost: { ...costOf(inCache(3036)), lists: [workedOut(3035, 3035, [])] },
-    lanes: [`0 keys by default → Your API server 1.34 scans 3,036 in cache → ${TWO_REPLIES}`],
-    note: 'Each page scans the cache again',
+    lanes: [
+      `0 keys with default settings → Your API server 1.34 scans 3,036 in cache → ${TWO_REPLIES}`,
+    ],
+    note: 'Your API server scans its cache again for each page',
+  },
+  'later-pages-from-etcd': {
+    source: 'context',
+    follow: true,
+    cost: {
+      ...costOf({ is: 'exact', work: { servedBy: 'both', keys: 700, scanned: 9000 } }),
+      lists: [workedOut(3035, 3035, [])],
+    },
+    lanes: [`700 keys worked out → Your API server 1.34 scans 9,000 in cache → ${TWO_REPLIES}`],
   },
   'scanned-once': {
     source: 'context',
     cost: { ...costOf(inCache(9000)), lists: [workedOut(3035, 100, [100])] },
-    lanes: [`0 keys by default → Your API server 1.34 scans 9,000 in cache → ${ONE_REPLY}`],
+    lanes: [
+      `0 keys with default settings → Your API server 1.34 scans 9,000 in cache → ${ONE_REPLY}`,
+    ],
   },
   uncounted: {
     source: 'context',
@@ -208,7 +221,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     const { y } = await boxOf(panel, '.results');
 
     answer(STATES.etcd.cost);
-    await panel.says('by default');
+    await panel.says('with default settings');
     expect((await boxOf(panel, '.results')).y).toBe(y);
   });
 
@@ -229,7 +242,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     const panel = await drawn(STATES.etcd, { width: 400 });
     const tree = await panel.page.getByRole('group', { name: 'Plan' }).ariaSnapshot();
     expect(tree.split('\n').slice(1)).toEqual([
-      expect.stringMatching(/paragraph: Your API server .* would read no keys from etcd/),
+      expect.stringMatching(/paragraph: Your API server .* would read no keys .* This assumes/),
       expect.stringMatching(/paragraph: This run.* read 12,700 keys from etcd in 7 requests/),
       expect.stringContaining(`paragraph: ${GOT}`),
     ]);
@@ -264,6 +277,12 @@ describe.skipIf(noBrowser)('the plan', () => {
       expect((await boxOf(panel, '.chart-why')).width).toBeGreaterThan(200);
     },
   );
+
+  it('leaves out the note on repeated scans at 500 px', async () => {
+    const { page } = await drawn(STATES['scanned-again'], { width: 500 });
+    await page.locator('.plan-note').waitFor({ state: 'attached' });
+    expect(await page.locator('.plan-note').isVisible()).toBe(false);
+  });
 
   it('draws higher bars in a high panel', async () => {
     const barsAt = async (height: number) =>
@@ -301,7 +320,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     await panel.tab('Explain').click();
     await panel.says('Cheaper');
     expect(await panel.lanes('.explain-tab')).toEqual([
-      'all Events by default → Your API server 1.34 does not use its cache → all matches',
+      'all Events with default settings → Your API server 1.34 does not use its cache → all matches',
     ]);
     await takePictures(panel, 'explain');
   });

@@ -148,11 +148,11 @@ describe.skipIf(noBrowser)('round trips', () => {
     expect(await table().locator('.row.selected .cell').first().innerText()).toBe('3');
     const last = panel.page.locator('.chart-box .bar').nth(6);
     expect(await last.locator('.matches').textContent()).toBe('37');
-    expect(await last.locator('title').textContent()).toContain('but not evaluated: 2,799 keys');
+    expect(await last.locator('title').textContent()).toContain('but not checked: 2,799 keys');
     expect(await panel.page.locator('.chart .unused').count()).toBe(1);
     const legend = await panel.page.locator('.chart-box .strip-labels li').allInnerTexts();
     expect(legend).toEqual([
-      '9,901 evaluated',
+      '9,901 checked',
       '2,799 fetched, not needed',
       '37,300 not read',
       'matched',
@@ -167,7 +167,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     const token = 'Continue token: the next page starts after key 9,901';
     await panel.press(token);
     expect(await strip().getByRole('listitem').allTextContents()).toEqual([
-      '9,901 evaluated',
+      '9,901 checked',
       '2,799 fetched, not needed',
       '37,300 not read',
     ]);
@@ -175,15 +175,15 @@ describe.skipIf(noBrowser)('round trips', () => {
     const mark = (await strip().locator('.token-mark').boundingBox())!;
     expect((mark.x + mark.width / 2 - bar.x) / bar.width).toBeCloseTo(9901 / 50_000, 2);
     await panel.page.getByText('Page 1 ends here.').waitFor();
-    expect(await panel.tab('Token').evaluate((tab) => tab.matches(':focus'))).toBe(true);
+    expect(await panel.tab('Continue token').evaluate((tab) => tab.matches(':focus'))).toBe(true);
   });
 
   it('leave the strip open until etcd has sent a count', async () => {
     const send = await runByHand();
-    expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 evaluated\s+end unknown$/);
+    expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 checked\s+end unknown$/);
     await send(data.request(2, { counted: 900 }));
     expect(await strip().innerText()).toMatch(
-      /^all 1,000 keys\s.*\s800 not read\s+matched\s+asked for, not read$/s,
+      /^all 1,000 keys\s.*\s800 not read\s+matched\s+unfilled part of a request$/s,
     );
   });
 

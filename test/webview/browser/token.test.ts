@@ -61,7 +61,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   async function runAndShow(): Promise<void> {
     await panel.run();
     await says('1 of 4 rows');
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
   }
 
   beforeAll(async () => {
@@ -81,7 +81,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.textbox('resource').fill('secrets');
     await panel.settled();
     expect(asked()).toEqual([]);
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await hasRows(
       'Continues after web/pod-1',
       'Revision 77',
@@ -128,7 +128,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.run();
     await panel.button('Fetch all pages').click();
     await says('4 rows');
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await panel.page.getByText('Token 3 of 3', { exact: true }).waitFor();
     await expect.poll(() => panel.button('Next page').isDisabled()).toBe(true);
     await panel.button('Earlier token').click();
@@ -144,7 +144,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.tab('Results').click();
     await panel.settled();
     onEtcd = { kind: 'compacted', title: 'Expired on prod (410 Gone)', detail: '' };
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await hasRows('Validity Expired on prod (410 Gone)');
     expect(await panel.page.getByText('more objects follow').count()).toBe(0);
     panel.host.list = data.failing(data.expired, 0);
@@ -223,7 +223,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     expect(await panel.textbox('labels').inputValue()).toBe('app=web');
   });
 
-  it.each(['Explain', 'Token', 'Requests'])(
+  it.each(['Explain', 'Continue token', 'Requests'])(
     'shows the rows of a query file, after %s',
     async (tab) => {
       await open();
@@ -322,7 +322,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     panel.host.list = () => Promise.resolve(servedDone({ continue: tokenAfter(1) }));
     await panel.run();
     await says('more may follow');
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await says('How many more objects match is unknown until the last page is read.');
     const lifetime = panel.page.getByText('That revision lasts');
     expect(await lifetime.isVisible()).toBe(false);
@@ -368,7 +368,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     panel.host.list = () => Promise.resolve(data.done({ total: data.total({ continue: token }) }));
     await panel.run();
     await panel.settled();
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await hasRows(...rows);
   });
 
@@ -376,7 +376,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await open();
     panel.host.notify('showPast', data.history[0]!);
     await says('from history');
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await says('This run ended here.');
     await hasRows('Continues after web/nginx-009900', 'Revision 84213');
   });
@@ -386,7 +386,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     panel.host.list = data.manyRows(3);
     await panel.run();
     await says('3 rows');
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await says('This list has ended, so it has no continue token.');
     expect(await panel.textbox('Continue token').isVisible()).toBe(true);
   });

@@ -239,7 +239,7 @@ describe.skipIf(noBrowser)('while the user types', () => {
 
   it('saves only the start of a large pasted text', async () => {
     await open();
-    await panel.tab('Token').click();
+    await panel.tab('Continue token').click();
     await panel.textbox('Continue token').fill('ä'.repeat(maxSavedText));
     await panel.settled();
     const saved = await panel.page.evaluate(

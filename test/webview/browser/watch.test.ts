@@ -92,6 +92,7 @@ describe.skipIf(noBrowser)('Watch', () => {
     expect(panel.host.called('watch')).toMatchObject([{ revision: '80000' }]);
     const totals = panel.page.getByRole('region', { name: 'Totals' });
     const before = await totals.innerText();
+    expect(before).toContain('listed before the watch');
     await send(
       change('ADDED', 1),
       change('MODIFIED', 12),

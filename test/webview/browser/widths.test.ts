@@ -39,7 +39,7 @@ it.skipIf(noBrowser)('fits every tab into the width of the panel', async () => {
   await states.find(({ name }) => name === 'explain-held')!.reach(panel);
   panel.host.notify('inspectToken', { text: 'eyJ2' });
   await panel.page.locator('.verdict').waitFor();
-  for (const tab of ['Token', 'Explain', 'Requests', 'Results']) {
+  for (const tab of ['Continue token', 'Explain', 'Requests', 'Results']) {
     await panel.tab(tab).click();
     await checkWidths(panel, tab);
   }

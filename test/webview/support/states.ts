@@ -153,7 +153,7 @@ export const states: readonly PageState[] = [
       await panel.page.getByRole('combobox', { name: 'Serve from', exact: true }).click();
       await panel.page.getByRole('option', { name: 'watch cache' }).click();
       await panel.run();
-      await panel.page.getByText('in our cache').first().waitFor();
+      await panel.page.getByText('in local cache').first().waitFor();
     },
   },
   {
@@ -452,19 +452,19 @@ export const states: readonly PageState[] = [
       await panel.page.getByText('from history').waitFor();
     },
   },
-  { name: 'token-empty', reach: (panel) => panel.tab('Token').click() },
+  { name: 'token-empty', reach: (panel) => panel.tab('Continue token').click() },
   {
     name: 'token-of-run',
     reach: async (panel) => {
       await runToEnd(panel);
-      await panel.tab('Token').click();
+      await panel.tab('Continue token').click();
       await panel.page.getByText('Still valid on prod when checked').waitFor();
     },
   },
   {
     name: 'token-accepted',
     reach: async (panel) => {
-      await panel.tab('Token').click();
+      await panel.tab('Continue token').click();
       await panel.textbox('Continue token').fill('eyJ2IjoibWV0YS5r');
       await panel.page.locator('.verdict.ok').waitFor();
     },
@@ -482,7 +482,7 @@ export const states: readonly PageState[] = [
       const sentence = 'The language server timed out.';
       panel.host.handlers.decodeToken = () =>
         Promise.reject(new FailureError({ code: 'timeout', sentence }));
-      await panel.tab('Token').click();
+      await panel.tab('Continue token').click();
       await panel.textbox('Continue token').fill('eyJ2IjoibWV0YS5r');
       await panel.page.locator('.token-tab .failure-sentence:not([hidden])').waitFor();
     },

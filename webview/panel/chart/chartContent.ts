@@ -81,7 +81,7 @@ function barTitle({ unit, pages, reads }: RunPages, index: number): string {
   const { keys = 0, matched = 0, unused = 0 } = pages[index] ?? {};
   const counts = `${counted(keys, 'key')}, ${thousands(matched)} matched`;
   const request = unit === 'request' ? reads[index] : undefined;
-  const rest = unused > 0 ? `. Fetched but not evaluated: ${counted(unused, 'key')}.` : '';
+  const rest = unused > 0 ? `. Fetched but not checked: ${counted(unused, 'key')}.` : '';
   if (!request) return `Chunk ${thousands(index + 1)}: ${counts}${rest}`;
   return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}${rest}`;
 }

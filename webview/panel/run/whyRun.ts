@@ -57,10 +57,10 @@ export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   const limit = Number(run.query.limit);
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
   const share = `${thousands(matched)} of ${counted(evaluated, 'key')}`;
-  if (largest <= limit) return `${cause}, and ${share} matched.`;
+  if (largest <= limit || matched === 0) return `${cause}, and ${share} matched.`;
 
   const growth = largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double in size';
-  return `${cause}, so requests ${growth} to find ${counted(limit, 'match', 'matches')}.`;
+  return `${cause}, so requests ${growth} until ${counted(limit, 'key matches', 'keys match')}.`;
 }
 
 /** Says how many of the checked objects match the selectors. Empty for a list that an API server served. */
@@ -182,7 +182,7 @@ function cacheText(run: Run): string {
   const filled = isOnSnapshot(run)
     ? 'The cache was filled from the snapshot file.'
     : 'The cache lists from etcd when it starts, and then watches for changes.';
-  return `Our watch cache answered this run from memory. ${filled}`;
+  return `The local watch cache answered this run from memory. ${filled}`;
 }
 
 /** Explains the worked-out bars of a list through an API server, if they grow. */

@@ -109,7 +109,7 @@ describe('the strip of keys', () => {
 
     const range = keyRangeOf(resumed)!;
     const { props } = KeyStrip({ run: resumed, range, marks: [], onToken: () => undefined });
-    expect(props).toHaveProperty('parts.0.label', '100 evaluated (100 more in interrupted pages)');
+    expect(props).toHaveProperty('parts.0.label', '100 checked (100 more in interrupted pages)');
   });
 });
 
@@ -119,18 +119,22 @@ describe('the line above the chart', () => {
     [runOf([{}]), cause],
     [
       runOf([{}, { limit: 200 }]),
-      'etcd cannot filter by label, so requests double in size to find 100 matches.',
+      'etcd cannot filter by label, so requests double in size until 100 keys match.',
     ],
     [
       runOf([{}, { limit: 10_000 }]),
-      'etcd cannot filter by label, so requests grow to the cap to find 100 matches.',
+      'etcd cannot filter by label, so requests grow to the cap until 100 keys match.',
     ],
     [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and 0 of 100 keys matched.'],
+    [
+      runOf([{ matched: 0 }, { limit: 200, matched: 0 }]),
+      expect.stringMatching(/, and 0 of \d+ keys matched\.$/),
+    ],
     [runOf([{ matched: 100 }]), ''],
     [runOf([{}], { skipped: 1 }), ''],
     [runOf([{}], { query: defaultQuery }), ''],
   ])('says why keys were dropped, case %#', (run, text) => {
-    expect(whyInShort(run, keyRangeOf(run)!)).toBe(text);
+    expect(whyInShort(run, keyRangeOf(run)!)).toEqual(text);
   });
 
   const shardSelector =

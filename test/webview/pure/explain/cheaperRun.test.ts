@@ -58,7 +58,7 @@ describe('the offer of a namespace', () => {
     ['skipped keys', onEtcd({}, { mayHaveSkipped: true })],
     ['a damaged backup', { ...onEtcd(), damage: 'A page is lost.' }],
     ['a state', onEtcd({ fieldSelector: 'status.phase=Failed' })],
-    ['a Node in our cache', onEtcd(byNode, { servedBy: 'watchcache' })],
+    ['a Node in local cache', onEtcd(byNode, { servedBy: 'watchcache' })],
     ["a Node in a context's cache", onContext({}, byNode)],
     ['figures that are still to come', { ...onContext({}), isWorkingOut: true }],
     ['499 keys', onEtcd({}, { fetched: 499 })],

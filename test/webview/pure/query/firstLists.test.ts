@@ -1,4 +1,4 @@
-/** When the panel offers Pods, Warning Events and the link "See the pages double". */
+/** When the panel offers Pods, Warning Events and the link "See what a selector costs". */
 import { describe, expect, it, vi } from 'vitest';
 import type { ListQuery } from '#protocol/model';
 import {

@@ -46,7 +46,7 @@ const cellTexts = <R>({ columns }: RequestTable<R>, request: R): string[] =>
   columns.map(({ text }) => text(request));
 
 it('shows how much of a page is here', () => {
-  expect(planText(fromEtcd)).toBe('0 keys · 1 request · 6.2 MB → 0 pods · so far…');
+  expect(planText(fromEtcd)).toBe('0 keys · 1 request · 6.2 MB · measured → 0 pods · so far…');
   expect(progressText(fromEtcd, 3)).toBe('receiving 6.2 of 17.0 MB · running for 3 s');
   expect(cellTexts(etcdTable, fromEtcd.requests[0]!)).toContain('6.2 MB');
   expect(announcement(fromEtcd)).toBe(
@@ -57,7 +57,7 @@ it('shows how much of a page is here', () => {
 it('adds the bytes of earlier pages', () => {
   const first = { ...request, n: 0, bytes: 8_500_000, ended: true };
   expect(planText({ ...fromEtcd, requests: [first, ...fromEtcd.requests] })).toMatch(
-    / · 14\.7 MB → /,
+    / · 14\.7 MB · measured → /,
   );
 });
 

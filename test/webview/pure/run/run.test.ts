@@ -216,7 +216,7 @@ describe('a sample before a list without a limit', () => {
   const total = data.total({ requests: 2, fetched: 300, returned: 1, durationMs: 42, samples });
   const kind = { one: 'Pod', many: 'Pods' };
   const apart = 'Not counted: 1 request to plan the read (100 keys, 2.0 kB, 12 ms).';
-  const cost = '300 keys · 1 request · 7.0 kB → 1 Pod · 30 ms';
+  const cost = '300 keys · 1 request · 7.0 kB · measured → 1 Pod · 30 ms';
 
   it('is shown separately during and after the list', () => {
     const running = afterEvents(fresh(), [
@@ -224,7 +224,7 @@ describe('a sample before a list without a limit', () => {
       ...requests.map((request) => event(request.n, { kind: 'request', request, done: true })),
     ]);
     expect([planText(running), ownReadsText(running)]).toEqual([
-      '300 keys · 1 request · 7.0 kB → 0 Pods · so far…',
+      '300 keys · 1 request · 7.0 kB · measured → 0 Pods · so far…',
       apart,
     ]);
     const done = afterDone(running, 'a', data.done({ total }));

@@ -172,15 +172,15 @@ function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): Legend
   const marks: LegendItem[] = [];
   const add = (kind: string, label: string): number => marks.push({ kind, label });
   if (!hasStrip) add('fetched', 'fetched');
-  if (!hasStrip && pages.some(({ unused = 0 }) => unused > 0)) add('unused', 'not evaluated');
+  if (!hasStrip && pages.some(({ unused = 0 }) => unused > 0)) add('unused', 'not checked');
   if (hasMatches) add('matched', 'matched');
   if (pinned.length > 0) add('outline', 'pinned run');
-  if (clientPages.includes(2)) add('page-start', 'next page of rows');
+  if (clientPages.includes(2)) add('page-start', 'end of a page of rows');
 
   // Each pending request is an outline, so the item would flicker while the list runs.
   const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);
   if (isPending || pages.some(({ asked, keys }) => asked > keys)) {
-    add('asked', 'asked for, not read');
+    add('asked', 'unfilled part of a request');
   }
 
   return marks;

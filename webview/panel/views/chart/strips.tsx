@@ -80,13 +80,13 @@ function ticksOf({ steps }: KeyRange, whole: number): number[] {
 
 function keyParts(range: KeyRange, run: Run): Part[] {
   const { evaluated, unused, unread, refetched, discarded } = range;
-  const unusedName = run.phase === 'done' ? 'not needed' : 'not evaluated';
+  const unusedName = run.phase === 'done' ? 'not needed' : 'not checked';
   const extras: string[] = [];
   if (refetched > 0) extras.push(`later pages read ${counted(refetched, 'key')} again`);
   if (discarded) extras.push(`${thousands(discarded)} more in interrupted pages`);
   const again = extras.length > 0 ? ` (${extras.join(', ')})` : '';
   return [
-    { kind: 'fetched', size: evaluated, label: `${thousands(evaluated)} evaluated${again}` },
+    { kind: 'fetched', size: evaluated, label: `${thousands(evaluated)} checked${again}` },
     { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${unusedName}` },
     unread === undefined
       ? { kind: 'open', size: 1 + evaluated * OPEN_END_SHARE, label: 'end unknown' }

@@ -39,16 +39,17 @@ export function PlanView({ plan, controller, progress, children }: PlanViewProps
   const laneOf = (lane: LaneLabels, index: number): VNode => {
     const isLast = index === lanes.length - 1;
     const ownRows = isLast ? undefined : plan.yours?.rows;
+    const description = `${lane.sentence} ${lane.evidence}`.trim();
     return (
       <div key={lane.who} class={`lane ${lane.who} ${lane.hasRun ? 'ran' : 'would'}`}>
-        <p class="lane-sentence heard">{lane.sentence}</p>
+        <p class="lane-sentence heard">{description}</p>
         <div
           class={`flow in arrow-${lane.arrow}`}
           style={thickness(lane.keyCount)}
           aria-hidden="true"
         >
           <span class="shaft" />
-          <span class="flow-label" title={`${lane.sentence} ${lane.evidence}`.trim()}>
+          <span class="flow-label" title={description}>
             <b class="lane-keys">{lane.keys}</b>{' '}
             <small>{joined([...lane.details, lane.basis])}</small>
           </span>
@@ -78,9 +79,9 @@ export function PlanView({ plan, controller, progress, children }: PlanViewProps
           role="group"
           aria-label="Plan"
         >
-          <b class="node etcd" aria-hidden="true">
-            etcd
-          </b>
+          <p class="node etcd" aria-hidden="true">
+            <b>etcd</b> {!isBare && <small>one key per object</small>}
+          </p>
           {lanes.map(laneOf)}
         </div>
         {children}

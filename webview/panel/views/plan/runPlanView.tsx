@@ -1,7 +1,9 @@
 /** The plan of the shown run, with its note. It grows while the list runs. */
 import type { VNode } from 'preact';
-import { spanOfLane, toFigure, type CostPlan } from '#protocol/costs/costPlan';
+import { joined } from '#common/text/sentences';
+import { servedByOf, spanOfLane, toFigure, type CostPlan } from '#protocol/costs/costPlan';
 import { isServed } from '#protocol/costs/served';
+import { gotDetails } from '#protocol/wording/planLabels';
 import { planNote } from '#protocol/wording/planSentences';
 import { keptText, otherListsText, uncountedText } from '#protocol/wording/servedText';
 import { keyRangeOf } from '../../chart/keyRange';
@@ -32,7 +34,8 @@ export function RunPlanView({ run, ...view }: ViewProps & { readonly run: Run })
     focusById('tab-explain');
   };
 
-  const progress = isRunning(run) ? <Progress run={run} /> : undefined;
+  const watched = state.watch.rows && joined(['listed before the watch', ...gotDetails(plan)]);
+  const progress = isRunning(run) ? <Progress run={run} /> : watched;
   return (
     <>
       <PlanView plan={plan} controller={controller} progress={progress}>
@@ -61,9 +64,8 @@ function Progress({ run }: { readonly run: Run }): VNode {
 function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNode | null {
   const note = planNote(plan);
   const kept = isServed(run.total) && !isRunning(run) ? keptText(run.total) : '';
-  const text = [kept, note?.text, rescanText(plan, run), unmeasuredText(run)]
-    .filter(Boolean)
-    .join(' ');
+  const rescan = rescanText(plan, run);
+  const text = [kept, note?.text, rescan, unmeasuredText(run)].filter(Boolean).join(' ');
   if (text === '') return null;
 
   const measure = (): void => {
@@ -74,7 +76,7 @@ function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNo
   };
 
   return (
-    <p class="plan-note">
+    <p class={text === rescan ? 'plan-note rescan' : 'plan-note'}>
       {text}{' '}
       {note?.offersCounters && offersCounters(state) && (
         <button type="button" class="link" onClick={measure}>
@@ -87,10 +89,10 @@ function noteOf(plan: CostPlan, run: Run, { state, controller }: ViewProps): VNo
 
 /** Says why the server scans more objects than the strip below the chart has keys. */
 function rescanText({ yours, got }: CostPlan, run: Run): string {
-  const scanned = yours && spanOfLane(yours.lane, 'scanned');
+  const scanned = yours && servedByOf(yours.lane) === 'cache' && spanOfLane(yours.lane, 'scanned');
   const range = scanned && toFigure(got.pages ?? 1).likely > 1 && keyRangeOf(run);
   if (!range || scanned.likely <= range.evaluated + range.unused + (range.unread ?? 0)) return '';
-  return 'Each page scans the cache again, so an object can count more than once.';
+  return 'Your API server scans its cache again for each page, so an object can count more than once.';
 }
 
 /** Says why the lane is not measured, although the user has asked for the server's counters. */

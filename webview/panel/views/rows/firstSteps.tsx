@@ -74,7 +74,7 @@ export function DoublingLink({ state, controller }: ViewProps): VNode | null {
 
   return (
     <button type="button" class="link" onClick={() => controller.trail.goTo(query)}>
-      {`See the pages double: ${query.labelSelector}, limit ${query.limit}`}
+      {`See what a selector costs: ${query.labelSelector}, limit ${query.limit}`}
     </button>
   );
 }

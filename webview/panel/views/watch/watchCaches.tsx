@@ -14,23 +14,17 @@ const states: Readonly<Record<WatchCacheInfo['state'], string>> = {
 };
 
 function watchCacheText(info: WatchCacheInfo): string {
-  const { state, resource, snapshots, revision, interrupted, failure } = info;
+  const { state, resource, objects, bytes, limitBytes, interrupted, failure } = info;
   const why = failure ?? interrupted;
-  const parts = [
-    `Watch cache of ${resource}`,
-    states[state],
-    ...(state === 'stopped'
-      ? []
-      : [
-          counted(info.objects, 'object'),
-          `${mebibytes(info.bytes)} of at most ${mebibytes(info.limitBytes)}`,
-        ]),
-    ...(revision === '0' || state !== 'ready'
-      ? []
-      : [`revision ${revision}`, counted(snapshots, 'snapshot')]),
-  ];
-  const line = parts.join(' · ');
+  const head = `This extension's local watch cache of ${resource} · ${states[state]}`;
+  const size = `${counted(objects, 'object')} · ${mebibytes(bytes)} of at most ${mebibytes(limitBytes)}`;
+  const line = state === 'stopped' ? head : `${head} · ${size}`;
   return why === undefined ? line : `${line}. ${why}`;
+}
+
+function revisionText({ state, revision, snapshots }: WatchCacheInfo): string | undefined {
+  if (revision === '0' || state !== 'ready') return undefined;
+  return `At revision ${revision}, with ${counted(snapshots, 'snapshot')} in memory`;
 }
 
 export function WatchCacheList({ state: { watchCaches }, controller }: ViewProps): VNode {
@@ -38,13 +32,13 @@ export function WatchCacheList({ state: { watchCaches }, controller }: ViewProps
     const { resource, state, failure = '' } = info;
     return (
       <div key={resource} class="watch-cache">
-        <p>{watchCacheText(info)}</p>
+        <p title={revisionText(info)}>{watchCacheText(info)}</p>
         <Buttons actions={settingActions(controller, failure)} />
         <Button
-          aria-label={`${state === 'stopped' ? 'Dismiss' : 'Stop'} cache of ${resource}`}
+          aria-label={`${state === 'stopped' ? 'Dismiss' : 'Stop local'} cache of ${resource}`}
           onClick={() => controller.send('stopWatchCache', { resource })}
         >
-          {state === 'stopped' ? 'Dismiss' : 'Stop cache'}
+          {state === 'stopped' ? 'Dismiss' : 'Stop local cache'}
         </Button>
       </div>
     );

@@ -1,4 +1,4 @@
-/** The label and the limit of the panel's link "See the pages double", judged by the engine. */
+/** The label and the limit of the panel's link "See what a selector costs", judged by the engine. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { compareBytes } from '#common/cluster/bytes';
