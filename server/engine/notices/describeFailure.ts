@@ -24,7 +24,7 @@ import {
   tokenLoopFailure,
 } from './requestFailures';
 import { clusterFailure, configFailure, etcdFailure, snapshotFailure } from './sourceFailures';
-import { repeatsText, storeFailure, unreadableReason } from './storeFailures';
+import { storeFailure, unreadableReason } from './storeFailures';
 
 export interface DescribedFailure {
   readonly failure: Failure;
@@ -39,11 +39,7 @@ export function describeFailure(error: unknown, remedies: Remedies): DescribedFa
 }
 
 function failureText(error: unknown, remedies: Remedies): FailureText {
-  if (error instanceof ListFailedError) {
-    const failure = failureText(error.cause, remedies);
-    return { ...failure, text: failure.text + repeatsText(error) };
-  }
-
+  if (error instanceof ListFailedError) return failureText(error.cause, remedies);
   if (error instanceof StoreError) return storeFailure(error, remedies);
   if (error instanceof RequestError) return requestFailure(error.fault, remedies);
   if (error instanceof SelectorError) return selectorFailure(error, 'selector');

@@ -36,8 +36,24 @@ function cellValue(text: string, isTime: boolean): number | undefined {
   return Number(number) * (binary ? 1024 : 1000) ** power;
 }
 
-/** Compares two cells for sorting: numbers by value, and before texts. */
+/** The 32 digits of the IPv6 address that starts this text. */
+function ipv6Digits(text: string): string | undefined {
+  const [address] =
+    /^(?:(?:[\da-f]+:){7}[\da-f]+|[\da-f:]{0,34}::[\da-f:]{0,34})(?!\w)/.exec(text) ?? [];
+  const [head, tail = ''] = (address?.split('::') ?? []).map((half) =>
+    half
+      .split(':')
+      .map((group) => group.padStart(4, '0'))
+      .join(''),
+  );
+  return head && head.padEnd(32 - tail.length, '0') + tail;
+}
+
+/** Compares two cells for sorting: IPv6 addresses last, and numbers by value before other texts. */
 export function byCell(a: string, b: string, isTime = false): number {
+  const [address = '', otherAddress = ''] = [ipv6Digits(a), ipv6Digits(b)];
+  if (address !== otherAddress) return byText(address, otherAddress);
+
   const [one = Infinity, two = Infinity] = [cellValue(a, isTime), cellValue(b, isTime)];
   return one === two ? byText(a, b) : one - two;
 }

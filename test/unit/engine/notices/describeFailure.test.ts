@@ -149,7 +149,7 @@ it.each([
     [],
   );
   const risks = `may miss changes to the earlier pages${warns ? ', and repeat the objects of the stream that broke off' : ''}`;
-  expect(failureOf(error).sentence).toContain(`${risks}.`);
+  expect(failureOf(error).sentence).toMatch(/Run the list again from its first page\.$/);
   const list = plainRequest('pods', '', 0n);
   const invocation = { program: 'etcd-list', argv: ['get', 'pods'], list };
   expect(describeError(error, keptContext({ invocation }).context).text).toContain(

@@ -51,10 +51,18 @@ describe('a pasted request', () => {
     ['kubectl get all -n web -l app=all', { resource: 'all', labelSelector: 'app=all' }],
     ['k get -n web all', { resource: 'all', namespace: 'web' }],
     ['kubectl get -A all', { resource: 'all', namespace: '' }],
+    ['kubectl get --namespace web -l a=b all', { resource: 'all', namespace: 'web' }],
+    ["list pods --contains 'get all pods'", { resource: 'pods', contains: 'get all pods' }],
     ['kubectl get -n all pods', { resource: 'pods', namespace: 'all' }],
     ['kubectl get allowlists', { resource: 'allowlists' }],
   ])('takes the resource of %s, so that the panel can offer all kinds', async (text, query) => {
     expect(await paste(text)).toMatchObject({ query });
+  });
+
+  it('quotes the word all as it was typed, if it is wrong for another reason', async () => {
+    const answer = JSON.stringify(await paste('list pods --limit all'));
+    expect(answer).toContain('problem');
+    expect(answer).not.toContain('all.kubectl');
   });
 
   const piped = 'Only the command before | is run: the rest has no effect.';

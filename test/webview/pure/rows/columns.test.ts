@@ -137,7 +137,7 @@ describe('the columns of a list', () => {
     ]);
   });
 
-  it('sorts IP addresses by their numbers, before other texts', () => {
+  it('sorts IP addresses by their numbers', () => {
     const sorted = [
       '9.0.0.0/8',
       '10.0.0.9',
@@ -146,6 +146,14 @@ describe('the columns of a list', () => {
       '10.2.0.1',
       '10.10.0.1',
       '<none>',
+      '::1',
+      '2001:db8:0:0:0:0:0:2',
+      '2001:db8::a',
+      'fd00::9',
+      'fd00::10',
+      'fd00::10/128',
+      'fd00::1:0',
+      'fd00:1::',
     ];
     const compare = compareOf({ column: '=IP', cell: 0, descending: false });
     const rows = sorted.toSorted().map((ip) => data.row(0, { cells: [ip] }));
