@@ -1,5 +1,4 @@
 /** Makes the extension's tabs, trees and documents, and gives each the others that it opens. */
-import { takeHandle } from '#protocol/messages/handle';
 import type { CoreServices, Services } from './commands/services';
 import { WaysComparison } from './compare/comparison';
 import type { RecentTree } from './explorer/recentTree';
@@ -49,8 +48,7 @@ export function makeViews(core: CoreServices, recent: RecentTree): Views {
     workbench: createWorkbench(log, objects, historyView, comparison, largeReads),
     log: (text) => log.warn(text),
   });
-  lsp.confirmRead = (question) =>
-    largeReads.confirm({ ...question, handle: takeHandle(status.status) });
+  lsp.confirmRead = (question) => largeReads.confirm(question);
 
   return {
     panel,

@@ -1,8 +1,5 @@
-import type { WithHandle } from '#protocol/messages/handle';
 import type { ReadQuestion } from '#protocol/queries/unlimited';
 import { confirmed } from './notices';
-
-export type LargeRead = WithHandle<ReadQuestion>;
 
 /** Asks before a large read of the panel or a query file, once for each connection and resource. */
 export class LargeReads {
@@ -12,7 +9,7 @@ export class LargeReads {
   constructor(private readonly afterDialog: () => void) {}
 
   /** Filling a watch cache always asks. */
-  async confirm({ text, resource, handle, isRest, fillsCache }: LargeRead): Promise<boolean> {
+  async confirm({ text, resource, handle, isRest, fillsCache }: ReadQuestion): Promise<boolean> {
     if (fillsCache) return confirmed(text, 'Fill the watch cache').finally(this.afterDialog);
 
     const key = `${handle.number} ${resource.trim()}`;

@@ -5,7 +5,7 @@ import type { WithHandle } from '#protocol/messages/handle';
 import { checkThenList } from '#protocol/queries/checkThenList';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
-import type { LargeRead } from '../common/largeReads';
+import type { ConfirmRead } from '#protocol/queries/unlimited';
 import { cancelledFailure, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 
@@ -31,7 +31,7 @@ export class Lists {
 
   constructor(
     private readonly server: ListServer,
-    private readonly confirm: (read: LargeRead) => Promise<boolean>,
+    private readonly confirm: ConfirmRead,
   ) {}
 
   /**

@@ -6,10 +6,10 @@ import type { ListTarget } from '#engine/lists/targets/target';
 import { StoreError } from '#engine/store/errors';
 import type { RequestRecord, RequestState } from '#engine/store/interfaces';
 import type { ServedPage } from '#protocol/costs/served';
+import type { ConnectionHandle } from '#protocol/messages/handle';
 import type { ListParams } from '#protocol/model';
 import { MAX_LIGHT_BYTES, type ConfirmRead } from '#protocol/queries/unlimited';
 import { amountOf } from '#protocol/wording/planFigures';
-import type { OpenConnection } from '../connections/openConnection';
 import { unlessAborted } from '../failures';
 import type { PausableClock } from './pausableClock';
 
@@ -29,11 +29,12 @@ export class ReadGuard {
 
   constructor(
     private readonly params: Pick<ListParams, 'query' | 'asks' | 'more'>,
-    { id }: Pick<OpenConnection, 'id'>,
+    private readonly handle: ConnectionHandle,
     private readonly confirmRead: ConfirmRead,
     signal: AbortSignal,
   ) {
-    this.asks = params.asks === true && id.kind !== 'demo' && id.kind !== 'snapshot';
+    const kind = handle.source?.kind;
+    this.asks = params.asks === true && kind !== 'demo' && kind !== 'snapshot';
     this.signal = AbortSignal.any([signal, this.declined.signal]);
   }
 
@@ -75,9 +76,9 @@ export class ReadGuard {
 
   /** Resolves if the user agrees, and rejects if they decline or stop. */
   async ask(text: string, isRest: boolean): Promise<void> {
-    const { signal } = this;
+    const { signal, handle, params } = this;
     if (!signal.aborted) {
-      const answer = this.confirmRead({ text, resource: this.params.query.resource, isRest });
+      const answer = this.confirmRead({ text, resource: params.query.resource, handle, isRest });
 
       // A question that fails counts as a no.
       const isAgreed = await unlessAborted(answer, signal).catch(() => false);

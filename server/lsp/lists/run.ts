@@ -46,7 +46,7 @@ export function registerRuns(router: Router, deps: RunDeps): void {
       : undefined;
 
     const stopped = progress ? AbortSignal.any([signal, progress.signal]) : signal;
-    const guard = new ReadGuard(params, connection, deps.confirmRead, stopped);
+    const guard = new ReadGuard(params, deps.holder.handle, deps.confirmRead, stopped);
     const { signal: stop } = guard;
 
     // Stopping also ends a list that waits for its client.

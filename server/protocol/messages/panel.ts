@@ -185,7 +185,7 @@ export interface PanelRequests {
   /** Opens the page that compares ways to read. */
   compare: { params: CompareParams; result: null };
   /** Asks the user before a read of everything, or before a watch cache is filled. */
-  confirmUnlimited: { params: WithHandle<ReadQuestion>; result: { readonly yes: boolean } };
+  confirmUnlimited: { params: ReadQuestion; result: { readonly yes: boolean } };
 }
 
 /** Host to page. */

@@ -1,5 +1,6 @@
 /** When to confirm a read of a whole list, and the text of the prompt. */
 import { counted, mebibytes, roughBytes, thousands } from '#common/text/numbers';
+import type { ConnectionHandle } from '../messages/handle';
 import type { ListQuery, Measure } from '../model';
 
 /** Reads up to this size need no confirmation. */
@@ -17,6 +18,8 @@ export const CONFIRM_READ = 'etcdList/confirmRead';
 export interface ReadQuestion {
   readonly text: string;
   readonly resource: string;
+  /** The connection that reads. A yes holds for no other. */
+  readonly handle: ConnectionHandle;
   /** It is about the rest of a run, and not about one large read. */
   readonly isRest?: boolean;
   readonly fillsCache?: boolean;

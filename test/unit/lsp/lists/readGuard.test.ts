@@ -1,10 +1,14 @@
 /** A run counts the bytes that arrive, and asks before it starts a request beyond 20 MB. */
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
+import { systemClock } from '#common/time/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { PausableClock } from '#lsp/lists/pausableClock';
 import { ReadGuard } from '#lsp/lists/readGuard';
 import type { SourceId } from '#protocol/connections/sources';
+import { takeHandle } from '#protocol/messages/handle';
 import type { ListParams, ListQuery } from '#protocol/model';
 import { CONFIRM_READ, type ReadQuestion } from '#protocol/queries/unlimited';
 import { startFakeCluster } from '#test/apiServer/fakeCluster';
@@ -12,6 +16,8 @@ import {
   connectTo,
   listOnAnySource,
   query,
+  refusalOf,
+  statusWhere,
   useServer,
   type Client,
 } from '#test/processes/lspClient';
@@ -139,6 +145,30 @@ describe.each([
   });
 });
 
+it('asks about the connection that reads, while another one is being opened', async () => {
+  const client = await onEtcd();
+  const handle = takeHandle(await client.request('etcdList/status', null));
+  const silent = createServer().listen(0, '127.0.0.1');
+  server.after(() => silent.close());
+  await once(silent, 'listening');
+  const { port } = silent.address() as AddressInfo;
+  const attempt = refusalOf(connectTo(client, `127.0.0.1:${port}`, 'other'));
+  await statusWhere(client, (status) => status.state === 'connecting' && status.name === 'other');
+
+  const questions: ReadQuestion[] = [];
+  client.rpc.onRequest<boolean, never>(CONFIRM_READ, (question: ReadQuestion) => {
+    questions.push(question);
+    return false;
+  });
+  const maps = query({ ...MAPS, limit: '7' });
+  await listOnAnySource(client, maps, { asks: true, follow: true, handle });
+  await client.request('etcdList/watch', { watchId: 'w', query: maps, revision: '0', asks: true });
+  expect(questions).toMatchObject([{ handle }, { handle }]);
+
+  await client.request('etcdList/disconnect', null);
+  await attempt;
+});
+
 it('takes a question that fails for a no', async () => {
   const client = await onEtcd();
   answerWith(client, () => Promise.reject(new Error('No dialog.')));
@@ -170,6 +200,24 @@ it('asks in a search of every kind on a context', async () => {
   expect(run.failure?.code).toBe('cancelled');
 });
 
+it.each([
+  ['etcd', onEtcd, { limit: '7' }],
+  ['a context', onContext, { limit: '7' }],
+  ['every kind of a context', onContext, { resource: '/registry/', contains: 'nowhere' }],
+])("leaves the wait for a yes out of a list's time on %s", async (_, connect, asked) => {
+  const client = await connect();
+  const dayMs = 86_400_000;
+  const questions = answerWith(client, () => {
+    const clock = vi.spyOn(systemClock, 'monotonic');
+    clock.mockImplementation(() => performance.now() + dayMs);
+    server.after(() => clock.mockRestore());
+    return true;
+  });
+  const run = await listOnAnySource(client, { ...MAPS, ...asked }, { asks: true, follow: true });
+  expect([run.failure, questions.length]).toEqual([undefined, 1]);
+  expect(Math.round(run.total.durationMs / dayMs)).toBe(0);
+});
+
 it.each<[string, Partial<ListQuery>, Partial<ListParams>]>([
   ['pages below 20 MB', { limit: '6' }, { pages: 3 }],
   ['pages that pass 20 MB with their last request', { limit: '18' }, { follow: true }],
@@ -180,10 +228,12 @@ it.each<[string, Partial<ListQuery>, Partial<ListParams>]>([
   expect([run.failure, questions]).toEqual([undefined, []]);
 });
 
+const handleOf = (kind: SourceId['kind']) => ({ number: 1, name: 'x', source: { kind, id: 'x' } });
+
 /** A guard that has counted 21 MB. */
 function fullGuard(confirm: () => Promise<boolean>, kind: SourceId['kind'], signal: AbortSignal) {
   const params = { query: query(), asks: true };
-  const guard = new ReadGuard(params, { id: { kind, id: 'x' } }, confirm, signal);
+  const guard = new ReadGuard(params, handleOf(kind), confirm, signal);
   guard.addServedPage({ n: 1, limit: 0, rows: 1, bytes: 21e6, durationMs: 1 }, true);
   return guard;
 }
@@ -201,9 +251,8 @@ it.each([
 
 it('counts the bytes of every kind while its requests still run', async () => {
   const confirm = vi.fn(() => Promise.resolve(true));
-  const connection = { id: { kind: 'context', id: 'x' } } as const;
   const { signal } = new AbortController();
-  const guard = new ReadGuard({ query: query(), asks: true }, connection, confirm, signal);
+  const guard = new ReadGuard({ query: query(), asks: true }, handleOf('context'), confirm, signal);
   const soFar = { n: 1, limit: 0, rows: 1, durationMs: 1, kinds: { done: 1, total: 9 } };
   for (const bytes of [12e6, 19e6, 21e6]) {
     guard.addServedPage({ ...soFar, bytes }, false);
