@@ -38,7 +38,9 @@ export class Watcher {
         this.store.dispatch({ type: 'watch', patch, run: before });
         await this.follow(before, token);
       } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
-        this.change({ rows: watch.rows ?? run.rowChunks.flat() });
+        // The user may decline a watch's own list, and the run must then look as it did.
+        const startsFromRows = this.startRevision(run) !== LIST_FIRST;
+        if (startsFromRows) this.change({ rows: watch.rows ?? run.rowChunks.flat() });
         await this.follow(run, token);
       }
 
