@@ -115,7 +115,7 @@ export function freshRun(
     served: false,
     query,
     follow,
-    extent: follow ? 'all' : 1,
+    extent: 1,
     phase: 'running',
     nextSeq: 0,
     lost: 0,

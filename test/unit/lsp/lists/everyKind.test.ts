@@ -57,6 +57,15 @@ it('offers the other kinds after the everyday ones are refused, and then lists t
   expect(kindsIn(total)?.gaps).toMatchObject([{ why: 'forbidden', kinds: { length: 4 } }]);
 });
 
+it('has no plan, and sends no request for one', async () => {
+  const { client, requests } = await connect();
+  const { listId } = await listOnAnySource(client, { resource });
+  const lists = () => requests.filter(({ url }) => url?.includes('/configmaps')).length;
+  const before = lists();
+  expect(await client.request('etcdList/etcdCost', { listId })).toEqual({ lists: [] });
+  expect(lists()).toBe(before);
+});
+
 it('sends rows with their kind and group, the gaps, and a command', async () => {
   const { client, requests } = await connect();
   const { total } = await listOnAnySource(client, { resource }, { cells: true });
