@@ -210,6 +210,18 @@ describe('Bridge', () => {
     expect(entry).not.toHaveProperty('commands');
   });
 
+  it('refuses a second list with the ID of a running one, which goes on', async () => {
+    const { server, cancelled } = cancellable();
+    const { ask } = await setup(server);
+    const stop = new CancellationTokenSource();
+    const first = ask('list', list('a'), stop.token);
+    await reached(server, 1);
+    await expect(ask('list', list('a'))).rejects.toThrow('This list is already running.');
+    expect(cancelled()).toEqual([false]);
+    stop.cancel();
+    await first;
+  });
+
   it('cancels only the request that the page cancels', async () => {
     const { server, cancelled } = cancellable();
     const { ask } = await setup(server);

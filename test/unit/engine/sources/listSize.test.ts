@@ -14,19 +14,28 @@ import { object } from '#test/objects/kubeObjects';
 /** The search for the place between `a-` and `a.` leads to the key `a/`. */
 const NAMES = Array.from({ length: 160 }, (_, i) => `${i < 32 ? 'a-' : 'a.'}${100 + i}`);
 
+interface Served {
+  readonly pods?: readonly string[];
+  readonly padding?: string;
+  readonly counts?: boolean;
+}
+
 /** `onToken` gets the start of each token, and may throw in place of the server. */
-async function sample(onToken: (start: string) => void) {
+async function sample(onToken: (start: string) => void, served: Served = {}) {
+  const { pods = NAMES, padding, counts = true } = served;
+
   function get(path: string): Readable {
     const { searchParams } = new URL(path, 'http://127.0.0.1');
     const token = Buffer.from(searchParams.get('continue') ?? '', 'base64url').toString();
     const { start = '' } = JSON.parse(token || '{}') as { start?: string };
     if (token) onToken(start);
 
-    const names = NAMES.filter((name) => name >= start);
+    const names = pods.filter((name) => name >= start);
     const limit = Number(searchParams.get('limit'));
-    const items = names.slice(0, limit).map((name) => object('v1 Pod', name));
+    const items = names.slice(0, limit).map((name) => ({ ...object('v1 Pod', name), padding }));
     const left = names.length - items.length;
-    const metadata = left > 0 ? { continue: `after-${start}`, remainingItemCount: left } : {};
+    const count = counts && { remainingItemCount: left };
+    const metadata = left > 0 ? { continue: `after-${start}`, ...count } : {};
     return Readable.from([JSON.stringify({ kind: 'PodList', metadata, items })]);
   }
 
@@ -49,6 +58,17 @@ it('sends no token that ends in a slash or a dot, which a server refuses', async
 
 it('judges by the first objects if the server refuses our tokens', async () => {
   expect(await sample(failWith(new ClusterError('refused')))).toMatchObject({ keys: 160 });
+});
+
+it('reads no further object once it has 2 MB', async () => {
+  const onToken = vi.fn();
+  await sample(onToken, { padding: 'x'.repeat(1.1e6) });
+  expect(onToken).toHaveBeenCalledOnce();
+});
+
+it('counts a short list itself if the server does not', async () => {
+  const size = await sample(() => undefined, { pods: ['a', 'b', 'c'], counts: false });
+  expect(size).toMatchObject({ keys: 3, isCounted: true });
 });
 
 it('gives no size once it is cancelled', async () => {

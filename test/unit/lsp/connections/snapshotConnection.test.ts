@@ -1,4 +1,4 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
@@ -61,6 +61,20 @@ it('asks to open an overwritten snapshot again, and then reads the new one', asy
   });
   await list(client);
   expect(rowsOf(client).map(({ name }) => name)).toEqual(['a', 'c']);
+});
+
+it('reads later pages from a snapshot that was replaced, but starts no list on it', async () => {
+  const [latest, next] = [join(folder, 'rotated.db'), join(folder, 'next.db')];
+  writeFileSync(latest, readFileSync(path));
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path: latest });
+  const run = await list(client, { limit: '1' });
+  writeFileSync(next, boltFile({ key: [] }));
+  renameSync(next, latest);
+
+  await list(client, { limit: '1' }, { more: { run } });
+  expect(rowsOf(client).map(({ name }) => name)).toEqual(['a', 'c']);
+  expect((await refusalOf(list(client))).failure.replacedSnapshot).toBe(latest);
 });
 
 it('says why a snapshot has no watch cache', async () => {

@@ -30,7 +30,7 @@ async function recorded(pods: number, byteBudgetMiB?: number, largePods = 0) {
   const client = await server.start(byteBudgetMiB === undefined ? {} : { byteBudgetMiB });
   await connectTo(client, proxy.endpoint);
   proxy.clear();
-  return { proxy, client };
+  return { etcd, proxy, client };
 }
 
 const bytesIn = ({ calls }: Awaited<ReturnType<typeof startRecordingProxy>>): number =>
@@ -61,6 +61,14 @@ it('measures an unlimited list in a small database with a count and two small re
   expect(some.keys).toBe('500');
   const none = await client.request('etcdList/measure', query({ limit: '', namespace: 'none' }));
   expect(none).toMatchObject({ keys: '0', bytes: 0 });
+});
+
+it('estimates no more than a small database holds, although its first Pod is large', async () => {
+  const { etcd, client } = await recorded(500);
+  etcd.store.put(Buffer.from('/registry/pods/a/large'), Buffer.alloc(1_000_000));
+  const { bytes } = await client.request('etcdList/measure', query({ limit: '' }));
+  expect(bytes).toBeGreaterThan(1_000_000);
+  expect(bytes).toBeLessThan(3_000_000);
 });
 
 it.each([
