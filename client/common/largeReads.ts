@@ -5,7 +5,7 @@ import { confirmed } from './notices';
 export class LargeReads {
   private readonly agreed = new Set<string>();
 
-  /** `afterDialog` is not called if the answer was known. */
+  /** `afterDialog` is called whenever a dialog has closed. */
   constructor(private readonly afterDialog: () => void) {}
 
   /** Filling a watch cache always asks. */

@@ -1,4 +1,4 @@
-/** What tells a saved etcd from another one that had its name before. */
+/** Identifies a saved etcd by its endpoints and root, since another one may have had its name before. */
 import { createHash } from 'node:crypto';
 import type { ConnectionSetting } from '#protocol/settings';
 

@@ -35,7 +35,7 @@ interface StoredRead {
   note?: string;
 }
 
-/** More samples at once would leave a list too little of a slow link. */
+/** How many rows are sampled at once. More would crowd out the user's own list on a slow link. */
 const SIZED_AT_ONCE = 13;
 
 function failureNode(error: unknown): MessageNode {

@@ -37,7 +37,7 @@ export interface StoredNode {
   bytes?: number;
   readonly namespaced: boolean;
   readonly isUncached?: true;
-  /** A role names it, and the levels above it have no rows. */
+  /** A prefix that the user's etcd role grants. It has no parent rows, so its label is the whole prefix. */
   readonly isGrant?: true;
 }
 

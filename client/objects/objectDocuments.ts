@@ -51,8 +51,8 @@ interface Shown {
 }
 
 /**
- * Read-only documents of stored objects. A text is kept as long as its document is open. Above one
- * whose values are masked stands a lens that reveals them.
+ * Read-only documents of stored objects. A text is kept as long as its document is open. A document
+ * with masked values has a code lens that reveals them.
  */
 export class ObjectDocuments implements TextDocumentContentProvider, CodeLensProvider {
   private readonly changed = new EventEmitter<Uri>();
@@ -345,7 +345,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     return shown;
   }
 
-  /** An etcd that does not answer is waited for as long as any other call. */
+  /** Reads an object through the language server, with no timeout of its own. */
   private read(params: ObjectRequest, token?: CancellationToken): Promise<OpenedObject> {
     return whileBusy(OPENING, () => this.lsp.request('etcdList/openObject', params, token));
   }

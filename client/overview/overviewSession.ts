@@ -31,7 +31,7 @@ export interface OverviewSetup {
 }
 
 export class OverviewSession extends ReportSession<OverviewPageReport> {
-  /** The counters since server start may not show the cause that this interval does. */
+  /** Kept for the metrics page: the counters since the server's start may not show the same cause. */
   private measurement: MetricsRead | undefined;
   private usage: { readonly report: UsageReport; readonly readAt: number } | undefined;
 

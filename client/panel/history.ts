@@ -56,7 +56,7 @@ export class History {
     await this.memory.update(historyKey, bounded([entry, ...others]));
   }
 
-  /** Gives an entry its view or its plan. It keeps its place, and one that was removed or continued stays so. */
+  /** Sets an entry's view or plan in place. Does nothing if the run was removed or continued since. */
   async update(listId: string, change: Pick<HistoryEntry, 'view' | 'etcdCost'>): Promise<void> {
     const entries = this.entries().map((each) =>
       each.listId === listId ? { ...each, ...change } : each,

@@ -35,8 +35,8 @@ export class Lists {
   ) {}
 
   /**
-   * `hear` is told of what comes, in order. Cancelling ends the etcd call; what was answered till then
-   * is in the result. Rejects with `FailureError` when nothing could be begun.
+   * Runs a list, and passes its events to `hear` in order. Cancelling ends the etcd call, and the
+   * result has what arrived until then. Rejects with `FailureError` if the list could not start.
    */
   async run(
     { query, handle, follow }: QueryListOptions,
@@ -78,7 +78,7 @@ export class Lists {
       const seq = own.at(-1)?.seq;
       if (seq === undefined) return;
 
-      // A server that is gone has no list that waits.
+      // This fails only if the server is gone, and then no list waits for the acknowledgement.
       server.notify('etcdList/taken', { listId, seq }).catch(() => undefined);
     });
     const how = { acknowledged: true, silent: true, cells: true, asks: true };

@@ -29,7 +29,7 @@ import type { RunMarks } from './runMarks';
 
 /** Milliseconds between two writes at least. */
 const PAUSE_MS = 100;
-/** What an editor beside the file shows of a line. */
+/** How many characters of a line fit in an editor beside the query file. */
 const VISIBLE_COLUMNS = 56;
 
 export interface SheetParts extends Shown {
@@ -48,7 +48,7 @@ export interface SheetParts extends Shown {
 }
 
 const OWN_STATUSES = [400, 403, 404, 410];
-/** The same answers from etcd, and from our own checks. */
+/** The failure codes that match `OWN_STATUSES`, for etcd and for our own checks. */
 const OWN_CODES: readonly FailureCode[] = [
   'badRequest',
   'notFound',
@@ -225,7 +225,7 @@ export class Sheet {
     return { ...this.failure, sentence: this.rest === '' ? said : `${said} ${this.rest}` };
   }
 
-  /** The queries from `index` on were not run: this stands below the last that was. */
+  /** Notes that the queries from `index` on were not run. The note follows the last result. */
   notRun(index: number): void {
     this.rest = skippedText(this.parts.file, index);
   }
@@ -265,7 +265,7 @@ export class Sheet {
     });
   }
 
-  /** The lines above the table. Leaders come only at the end, since a later query may beat them. */
+  /** The lines above the table. They name the costliest queries only once all have run. */
   private leadingLines(rows: readonly QueryCostRow[]): LeadingLine[] {
     if (!this.isFinished) {
       return [{ text: `Running query ${this.results.length} of ${rows.length}…` }];

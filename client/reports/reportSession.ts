@@ -30,7 +30,7 @@ export abstract class ReportSession<Report> {
   private status: ReportStatus = { kind: 'status', state: 'idle', text: '' };
   private latest: CancellationTokenSource | undefined;
   private isDisposed = false;
-  /** The source that the button for a connection that is gone names. */
+  /** If the page's connection is gone: the source that its button offers to read instead. */
   private offered: SourceId | undefined;
 
   constructor(

@@ -59,7 +59,7 @@ export function sourceFormat<Subject extends SourceId>(
   connections: Pick<Connections, 'all' | 'formerNames'>,
 ): SubjectFormat<Subject> {
   const read = (stored: unknown, hasReport: boolean): Subject | undefined => {
-    // They stored only the name for a diagnosis, and no address for any page.
+    // Earlier versions stored only the name for a diagnosis, and no address for any page.
     const source = typeof stored === 'string' ? { kind: 'etcd', id: stored } : stored;
     const subject = format.read(source, hasReport);
     if (subject === undefined) return undefined;

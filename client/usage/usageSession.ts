@@ -46,7 +46,7 @@ export interface UsageSetup {
 }
 
 export class UsageSession extends ReportSession<UsageReport> {
-  /** The rows of this report whose objects were requested for. */
+  /** The rows of this report whose objects we have already requested. */
   private readonly requested = new Set<string>();
   /** Ends what was started from the rows of this report. */
   private rowWork = new CancellationTokenSource();

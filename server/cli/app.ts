@@ -44,7 +44,7 @@ async function parseAndRun(
     const options = { env: context.env, version, width, isDemo, isTerminal, canRead };
     const parsed = parseArgs(argv, { ...options, invocation: context.invocation });
     if (parsed.kind === 'plan') {
-      // If the password comes from elsewhere, such a word is a custom resource or a file.
+      // If the password comes from elsewhere, the word after `--user NAME` is no password.
       if (!parsed.lacksPassword) unrepeatable = [];
       if (parsed.warning !== undefined) warn(context, parsed.warning);
       const plan = await withExpandedFiles(parsed.plan, context.signal);

@@ -458,7 +458,7 @@ const entryMembers = {
   snapshots: v.exactOptional(listOf(RevisionChange, Infinity)),
   /** Says that the rows are of several revisions. */
   revisionsNote: v.exactOptional(text()),
-  /** How the run ended, unless it came to the end of its extent. Its rows stay valid. */
+  /** Why the run ended early, if it did. Its rows stay valid. */
   failure: v.exactOptional(Failure),
 };
 

@@ -134,7 +134,7 @@ export interface FoundObjects {
   readonly notDeleted?: NotDeleted | undefined;
   /** The history may have an earlier object of the named one's name, where we did not search. */
   readonly mayHaveNamesake?: boolean | undefined;
-  /** The revision of a namespace's one state. */
+  /** For a whole namespace: the revision at which all its objects were read. */
   readonly revision?: number | undefined;
   /** Set if the objects are those of an earlier namespace: when an empty one replaced it. */
   readonly replacedAt?: number | undefined;

@@ -29,7 +29,7 @@ export interface Arrival {
 
 export type KeptScreen = Pick<PanelState, 'watch'> & { readonly run: Run };
 
-/** A list that a link left. */
+/** A list that the user left by following a link. Back returns to it. */
 export interface TrailStep {
   readonly list: PanelList;
   readonly arrival: Arrival;

@@ -1,4 +1,4 @@
-/** `recover`: manifests on standard output, and their account on standard error. */
+/** `recover`: prints manifests on standard output, and their summary on standard error. */
 import { isEtcdError } from '#engine/etcd/errors';
 import { RequestError } from '#engine/lists/errors';
 import { TargetError } from '#engine/lists/targets/errors';

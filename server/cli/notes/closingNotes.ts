@@ -15,7 +15,7 @@ export function withClosingNotes(
   return {
     ...writer,
     rows: async (items) => {
-      // A table works out each size and decodes the metadata, which then costs the observer nothing.
+      // Print first: a table computes each size and decodes the metadata, which the observer reuses.
       await writer.rows(items);
       observer.add(items);
     },

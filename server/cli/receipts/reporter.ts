@@ -70,7 +70,7 @@ export class Reporter {
     this.flush();
     const totals = this.totalText(total, pages, plan?.isDrawn === true);
 
-    // A drawing follows the bars, but sentences read better after the figures.
+    // A drawn plan goes right below the chart. A plan in sentences reads better after the totals.
     const cost = plan?.isDrawn ? [...plan.lines, ...totals] : [...totals, ...(plan?.lines ?? [])];
     const lines = [...pageChart(this.pages, this.context), ...cost];
     const hasTable = !isBrief || total.returned > 0;

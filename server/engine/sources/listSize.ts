@@ -56,8 +56,8 @@ export async function roughListSize(list: StoredRange): Promise<ListSize> {
 }
 
 /**
- * Measures a read without a limit, at little cost. It does not sample as few keys as the default limit
- * reads, and gives them 0 bytes. `inUse` is the size of all of etcd, or Infinity if unknown.
+ * Measures a read without a limit, at little cost. A range of up to `MAX_UNASKED_KEYS` keys gets no
+ * sample, and 0 bytes. `inUse` is the size of all of etcd, or Infinity if unknown.
  */
 export async function unlimitedListSize(
   list: StoredRange,

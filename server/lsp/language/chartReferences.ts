@@ -124,7 +124,10 @@ function usersOf(
   return [...places.values()];
 }
 
-/** Those of `keys` that the cursor is on, in a block of labels. An action stands for all that the block does not write. */
+/**
+ * Those of `keys` that the cursor is on, in a block of labels. On a `{{ … }}`, these are all keys that
+ * the block does not spell out.
+ */
 function keysAt(text: string, block: Span, offset: number, keys: readonly string[]): string[] {
   const key = keyAt(text, offset);
   const isLabel = key !== undefined && key.start > block.start;

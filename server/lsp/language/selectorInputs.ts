@@ -232,7 +232,7 @@ function completeKey(
   const isKnown = items.some(({ text }) => text === word) || alreadyUsed.includes(word);
   if (kind !== 'labelKey' || word === '' || isKnown) return undefined;
 
-  // Long keys have the letters of most short words somewhere, which makes them no rivals.
+  // Ignore fuzzy matches, since a long key has the letters of most short words somewhere.
   const begun = items.filter(({ text }) => text.startsWith(word));
   const fitting = begun.length > 0 ? begun : items.filter(({ text }) => text.includes(word));
   return fitting.length === 1 ? fitting[0] : undefined;

@@ -1,4 +1,4 @@
-/** What a run's plan needs, and no record can hold. Each list of the run adds to it. */
+/** The data for a run's cost plan that its JSON record cannot hold. Each list of the run adds to it. */
 import { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ServedList } from '#explain/answer/planOfRun';

@@ -14,9 +14,9 @@ import { unlessAborted } from '../failures';
 import type { PausableClock } from './pausableClock';
 
 export class ReadGuard {
-  /** Ends the read. To decline is to stop. */
+  /** Aborts when the user stops the read, or declines to go on. */
   readonly signal: AbortSignal;
-  /** False if nobody answers, or the read loads no server. */
+  /** False if the client cannot ask the user, or the read loads no server. */
   readonly asks: boolean;
   private readonly declined = new AbortController();
   private bytes = 0;

@@ -1,4 +1,4 @@
-/** What `etcd-list recover` prints, as one text with the account in comments. */
+/** What `etcd-list recover` prints, as one text with the summary in comments. */
 import { latin1 } from '#common/cluster/bytes';
 import { untrustedShellWord } from '#common/shell/shellWord';
 import { cellText } from '#common/text/escape';

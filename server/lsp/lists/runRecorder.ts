@@ -55,7 +55,7 @@ export class RunRecorder {
     this.run.total = { ...total, returned: resume.rows };
     this.run.snapshots = snapshots
       .filter(({ at }) => at <= resume.rows)
-      // This snapshot keeps no rows, and the next rows may be of another revision.
+      // No row of this revision is kept, and the next rows may be of another one.
       .map((each) => (each.at === resume.rows ? { ...each, revision: null } : each));
   }
 

@@ -27,8 +27,8 @@ export function sameSource(a: SourceId, b: SourceId): boolean {
 export const GONE = 'was renamed, changed or removed';
 
 /**
- * Gives a saved etcd that has no address that of the connection of its name. If the name is one of
- * `formerNames`, it may have meant another etcd, and gets an address that no connection has.
+ * Fills in a saved etcd's missing address from the connection of the same name. A name in
+ * `formerNames` may have meant another etcd, so it gets an address that no connection has.
  */
 export function withAddress(
   source: SourceId,

@@ -49,7 +49,7 @@ export function extentOf(run: HistoryEntry): Extent {
   const limit = Number(query.limit);
   const filled = limit > 0 ? total.returned / limit : 1;
 
-  // Of a run of 1.9.0 or earlier, only the rows tell. A page that was interrupted does not count.
+  // 1.9.0 and earlier stored no page count, so derive it from the rows. An interrupted page does not count.
   const pages = pagesRead ?? (ending === 'done' ? Math.ceil(filled) : Math.floor(filled));
 
   // On its way to the end, a search through an API server does not fill its pages.

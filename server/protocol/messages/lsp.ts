@@ -202,7 +202,7 @@ interface Results {
   /** With `toRead`, nothing was checked: so many objects need confirmation. */
   'etcdList/checkCluster': CheckedCluster | { readonly toRead: number };
   'etcdList/completeSelector': SelectorCompletions;
-  /** Estimates what a list without a limit would read, with one small read. */
+  /** Estimates what a list without a limit would read, from a count and a small sample. */
   'etcdList/measure': Measure;
   'etcdList/list': ListDone;
   /** The plan of a run that has succeeded. */

@@ -20,7 +20,7 @@ export interface ReadQuestion {
   readonly resource: string;
   /** The connection that reads. A yes holds for no other. */
   readonly handle: ConnectionHandle;
-  /** It is about the rest of a run, and not about one large read. */
+  /** The question is whether to go on with a paused run, and not whether to start one large read. */
   readonly isRest?: boolean;
   readonly fillsCache?: boolean;
 }

@@ -1,4 +1,4 @@
-/** The section of the account that says what the file lacks, and what keeps it from being created. */
+/** The section of the summary that says what the file lacks, and what keeps it from being created. */
 import { qualifiedName } from '#common/cluster/groupResource';
 import { untrustedShellWord } from '#common/shell/shellWord';
 import { counted, thousands } from '#common/text/numbers';
@@ -120,7 +120,7 @@ function earlierDeletions(
   const isNamed = (each: EarlierDeletion, index: number): boolean =>
     options.verbose || index < MAX_NAMED || missed.includes(each) || each.isReplaced;
 
-  // A whole namespace lacks custom resources at any revision.
+  // The recovery of a whole namespace leaves out custom resources, whatever the revision.
   const isIncluded = (each: EarlierDeletion): boolean =>
     search.named !== undefined || builtInKindOf(each) !== undefined;
   const lines = deletedEarlier.filter(isNamed).flatMap((each): Item[] => {
@@ -145,7 +145,7 @@ function earlierDeletions(
 
   if (lacksHistory) lines.push('Earlier deletions are unknown, since kine does not show them.');
 
-  // The obstacles name a search that is a gap.
+  // If the search was cut short, `obstacles` already says so.
   if (unsearchedEarlier && !isSearchCut(gaps)) {
     lines.push(`Earlier deletions are unknown. ${describeUnsearched(unsearchedEarlier, options)}`);
   }

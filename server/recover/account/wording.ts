@@ -1,4 +1,4 @@
-/** What all parts of the account share: the front end's advice, sections, and names of objects. */
+/** What all parts of a recovery's summary share: the front end's advice, sections, and names of objects. */
 import { createHash } from 'node:crypto';
 import { qualifiedName } from '#common/cluster/groupResource';
 import { cellText } from '#common/text/escape';

@@ -45,7 +45,10 @@ export function findDefinitions(
   });
 }
 
-/** Dates the newest objects of a Namespace that is not deleted, and then itself: any may have replaced a lost one. */
+/**
+ * When a namespace's newest objects, and the Namespace itself, were created: any of them may have
+ * replaced a lost one. Undefined if the Namespace is deleted.
+ */
 export async function findNewest(
   finder: StateFinder,
   own: State,

@@ -137,7 +137,7 @@ export class StateFinder {
 
   isBeingDeleted(kv: KeyValue): boolean {
     const isMarked = withObject(kv, this.etcd, ({ metadata }) => {
-      // Helm marks its record of a release first, and refuses to upgrade one with that mark.
+      // `helm uninstall` first labels the release `uninstalling`, and Helm refuses to upgrade such a release.
       const { labels } = metadata;
       const isUninstalling =
         labels.get('owner') === 'helm' && labels.get('status') === 'uninstalling';

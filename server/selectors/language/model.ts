@@ -1,6 +1,6 @@
 /**
- * What the language side knows of a document: plain data with UTF-16 offsets, which may cross to
- * another thread. `features` makes an editor's answers of it, the command line prints it.
+ * What the checks know of a document: plain data with UTF-16 offsets, which may cross to another
+ * thread. The language server and the command line both present it.
  */
 import type { Operator, Span } from '#engine/kube/selectors/index';
 import type { TextEncoding } from '#common/sourceText/encodeText';

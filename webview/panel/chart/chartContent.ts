@@ -55,8 +55,8 @@ const omittedFrom = (run: Run): number =>
   (requestsMade(run) ?? requestsOf(run).length) - requestsOf(run).length;
 
 /**
- * The position of the first bar that Next page added last. 0 while all pages are fetched: they pass
- * too quickly to be read, and the last may be only a rest.
+ * The position of the first bar that Next page added last. 0 for Fetch all pages, whose pages pass too
+ * quickly to read, and whose last page may be short.
  */
 const newestBar = ({ follow }: Run, clientPages: readonly number[]): number =>
   follow ? 0 : Math.max(0, clientPages.indexOf(clientPages.at(-1) ?? 0));

@@ -45,7 +45,10 @@ export interface IntendedSource {
   readonly source: SourceId;
   readonly name: string;
   readonly by: 'paste' | 'history';
-  /** A run of the history may only be looked at, so it says nothing until it is to run again. */
+  /**
+   * Whether the panel shows that the query is meant for another source. For a run from History, that
+   * waits until the user runs it again.
+   */
   readonly isShown: boolean;
   /** The pasted command names no namespace, so it reads that of its context. */
   readonly usesContextNamespace?: boolean;

@@ -39,7 +39,7 @@ interface Start extends ListToRun {
   readonly cause: RunCause;
   readonly more?: ListParams['more'];
   readonly serverCounters?: ListParams['serverCounters'];
-  /** Takes the place of ending the trail. */
+  /** Called when the list begins, instead of clearing the lists that Back returns to. */
   readonly onBegin?: () => void;
 }
 
@@ -99,7 +99,7 @@ export class ListRunner {
     if (this.trail.takeWatch(query)) void this.watcher.start();
   }
 
-  /** Runs a cheaper way beside the run on the screen. */
+  /** Runs a cheaper query that Explain suggested, and pins the run on the screen for comparison. */
   runCheaper(list: ListToRun): void {
     const { run } = this.store.state;
     const isCompared = run !== null && !hidesRun(this.store.state);
@@ -110,7 +110,7 @@ export class ListRunner {
   private async runList(list: Omit<Start, keyof typeof FRESH>): Promise<void> {
     if (!this.requireIntended() || !this.requireConnection()) return;
 
-    // A run is known by the identity of its query.
+    // Copy the query, since runs are told apart by the identity of that object.
     await this.checkThenList({ ...list, query: { ...list.query }, ...FRESH });
   }
 

@@ -148,7 +148,7 @@ function differenceText(before: number | undefined, now: number | undefined, les
     return `${ratioText(now / before)} times as ${less === 'less' ? 'much' : 'many'}`;
   }
 
-  // A gain must not be rounded to all.
+  // A saving must not be rounded up to 100 %.
   const share = shareText(Math.min(Math.abs(now - before), 0.99 * before), before);
   return `${share} ${now < before ? less : 'more'}`;
 }

@@ -13,7 +13,7 @@ import { kindOf } from './runPlan';
 
 export const countingText = 'Counting objects…';
 
-/** Shows that a running list is alive: its seconds, and the bytes that no lane has. */
+/** Shows that a running list is alive: its seconds, and any bytes that the cost plan does not show yet. */
 export function progressText(run: Run, seconds: number): string {
   const running = seconds > 0 ? `running for ${thousands(seconds)} s` : 'so far';
   const received = run.served ? bytesText(progressOf(run).bytes) : '';

@@ -25,7 +25,7 @@ const SENT_OBJECT = /^(?:[Rr]equest|[Rr]esponse)Object$/;
 interface Open {
   readonly isArray: boolean;
   readonly members: Record<string, unknown>;
-  /** The tally's marks when it began. */
+  /** `tally.marks` when it began. A higher value later means that it held a request, or something skipped. */
   readonly marks: number;
   size: number;
   /** The values that have ended in it. An array keeps this in place of its elements. */
@@ -144,7 +144,10 @@ export class JsonDocument {
     this.readDeferred();
   }
 
-  /** Top hits are read as they end, so the count of the filter around them would later seem lost. */
+  /**
+   * Drops the `doc_count` of an Elasticsearch filter whose hits we have read already. It would
+   * otherwise be reported as a count that we could not read.
+   */
   private dropUsedCount({ members, marks }: Open): void {
     if (this.finder.tally.marks !== marks && !mayBeKey(members)) delete members.doc_count;
   }
@@ -246,7 +249,7 @@ export class JsonDocument {
     if (isArray) ended.members.length = ended.length;
     if (ended.cells !== undefined) this.endCells(ended.cells);
 
-    // A possible key is not taken yet, since its count may be in the object around it.
+    // An object that may be a bucket's key is no request yet: its count may be in the outer object.
     const isEvent = !isArray && !mayBeKey(ended.members) && this.finder.take(ended.members);
     if (!isEvent) this.dropUsedCount(ended);
     this.keep(isEvent ? null : ended.members, isEvent ? 0 : ended.size);

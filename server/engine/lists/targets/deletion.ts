@@ -2,7 +2,10 @@
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { listAt, textAt, valueAt } from './jsonFields';
 
-/** When a deletion began, in ms since 1970. The object's mark, `markedAt`, is the end of its grace period. */
+/**
+ * When a deletion began, in ms since 1970. `markedAt` is the object's `deletionTimestamp`, which is
+ * the end of its grace period.
+ */
 export function deletionStart(markedAt: number, object: JsonObject | undefined): number {
   const grace = valueAt(object, 'metadata', 'deletionGracePeriodSeconds');
   const start = new Date(markedAt - 1000 * (typeof grace === 'number' ? grace : 0)).getTime();

@@ -43,7 +43,7 @@ export async function findNamespaceRanges(
 const endOf = ({ prefix, isKey }: Child): Uint8Array =>
   isKey ? nextKey(prefix) : prefixEnd(prefix);
 
-/** A span is a whole folder: kine reads far more for any other range, or skips its first key. */
+/** The range of all keys below a folder. For any other range, kine reads far more, or skips the first key. */
 const spanOf = (folder: Uint8Array): KeySpan => ({ start: folder, end: prefixEnd(folder) });
 
 /** The part of a prefix that can have the namespace's keys. Undefined if its keys name no namespace. */

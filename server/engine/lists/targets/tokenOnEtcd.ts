@@ -171,7 +171,10 @@ export interface TokenOnEtcdText {
   readonly detail: string;
 }
 
-/** Names the resource that stood in for the token's own. `remedy` says how to name that. Empty if none did. */
+/**
+ * Warns that the token's revision was tested on another resource. `remedy` says how to name the right
+ * one. Empty if it was tested on its own resource.
+ */
 export function describeStandIn(result: TokenOnEtcd, remedy: string): string {
   if (!('testedOn' in result)) return '';
   return `The revision was tested on ${result.testedOn}, but another resource may have its own etcd: ${remedy}.`;

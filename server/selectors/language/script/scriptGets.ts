@@ -152,11 +152,17 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
   return { calls, gets, otherLists, mentions, others };
 }
 
-/** Also for one target. A plain assignment reaches the recipes if the environment has the variable. */
+/**
+ * Matches a Makefile's line that sets KUBECONFIG, even for one target or without `export`: a plain
+ * assignment reaches the recipes if the environment has the variable.
+ */
 const MAKE_SETS_KUBECONFIG =
   /^(?:[^\s#][^#=\n]*[ \t:])?(?:export[ \t]+KUBECONFIG\b|KUBECONFIG[ \t]*:*=)/m;
 
-/** The offset of a switch that may precede any recipe: make exports a variable to all, and runs rules in any order. */
+/**
+ * Finds where a Makefile changes the cluster or namespace. That may affect any recipe, since make
+ * exports a variable to all of them, and runs rules in any order.
+ */
 function findMakefileSwitch(text: string, commands: readonly ScriptCommand[]): number | undefined {
   const exported = MAKE_SETS_KUBECONFIG.exec(text)?.index;
   return exported ?? commands.find(({ words }) => isSwitch(words))?.words[0]?.span.start;

@@ -51,9 +51,9 @@ export interface StoredNames {
   readonly nodes?: LabelIndex | undefined;
 }
 
-/** Longer lists are not read; typing on narrows them. */
+/** Nobody reads a longer list, and typing more narrows it. */
 const MAX_ITEMS = 200;
-/** Values that a person gave before: where there are more, a few offers may be left out. */
+/** The most extra candidates to fetch in place of the values that the selector already has. */
 const MAX_EXCLUDED = 1000;
 /** In UTF-16 units. Longer texts are not names or labels, and are not offered. */
 const MAX_LENGTH = 1000;
@@ -248,7 +248,7 @@ export const FIELD_OPERATORS: readonly StoredCandidate[] = [
   { text: '==', detail: 'same as =' },
 ];
 
-/** Goes before all that are alike. */
+/** A candidate whose short name was typed, such as `po`, ranks before the other matches. */
 const ALIAS_RANK = -1;
 
 /** The candidates that match the typed text, best first. Ties keep their order. */

@@ -176,7 +176,7 @@ const namespacesOf = ({ namespaces }: PanelState): Suggestion[] => [
 ];
 
 interface OptionsProps extends ViewProps {
-  /** Fields is beside Labels, and so not among the options. */
+  /** The query bar has room for the Fields input, so the options leave it out. */
   readonly showsFields: boolean;
   readonly showsContains: boolean;
 }

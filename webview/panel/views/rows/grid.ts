@@ -218,8 +218,8 @@ export class Grid {
   }
 
   /**
-   * Chunks are appended. Where the first is another, the run is another; where the last that was taken
-   * is another, the run goes on from an earlier place.
+   * Appends the run's new chunks of rows. Starts over if a chunk that was taken has changed: the first
+   * for a new run, or the last for a run that goes on from an earlier page.
    */
   private takeRows(run: Run, previous: Run | null): void {
     const isTaken = (at: number): boolean =>

@@ -58,7 +58,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
     const { beforeRequest } = hooks;
     if (beforeRequest) {
       this.reader.beforeRequest = () => {
-        // The hook may decide by the bytes so far.
+        // Report first, since `beforeRequest` may pause the list once enough bytes have arrived.
         this.report(false);
         return beforeRequest();
       };

@@ -1,4 +1,4 @@
-/** Tells a failing server from failing kinds, so that a list of every kind leaves such a server alone. */
+/** Stops a list of every kind if the API server itself keeps failing, and not just some of its kinds. */
 import type { ListTarget } from '#engine/lists/targets/target';
 import { asError } from '#engine/store/errors';
 import { isForbidden } from '../client/errors';
@@ -13,11 +13,11 @@ export class OutageError extends Error {
   }
 }
 
-/** Secrets can fail alone, as when their KMS is down. */
+/** Whether a failure of this kind shows that the server fails. Secrets can fail alone, if their KMS is down. */
 const speaksForServer = ({ name, groupResource }: ListTarget): boolean =>
   !isCustomGroup(groupResource.group) && name !== 'secrets';
 
-/** One dead webhook can fail many kinds. So after many failures, a built-in kind decides. */
+/** After many failures in a row, tests the server with a built-in kind: one dead webhook can fail many kinds. */
 export class OutageCheck {
   private failures = 0;
   /** The built-in kind that last answered, or else one that was not forbidden. */
@@ -40,7 +40,7 @@ export class OutageCheck {
   }
 
   noteFailure(kind: ListTarget, error: unknown): void {
-    // A server without its storage still refuses, so that shows neither health nor a fault.
+    // A server that has lost its etcd still answers 403, so that shows neither health nor a fault.
     if (isForbidden(error)) return;
 
     this.failures++;

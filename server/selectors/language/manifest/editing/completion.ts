@@ -117,7 +117,7 @@ interface Completion extends Partial<ManifestCompletionContext> {
   readonly isKey?: boolean;
 }
 
-/** More than these were written by no person, and may be offered again. */
+/** How many of a list's items we keep from being offered again. Only generated lists have more. */
 const MAX_USED = 1_000;
 
 function usedIn(values: readonly YamlValue[]): string[] {
@@ -424,7 +424,7 @@ export class CompletionFinder {
     if (this.tree.overlapsTemplate(documentSpan(mapped))) this.offerNothing();
   }
 
-  /** Unlike no context at all, one without choices keeps the file's words out. */
+  /** Sets a context without choices. Without any context, the editor would offer the file's words. */
   private offerNothing(): void {
     const target = { resource: undefined, namespace: undefined };
     const nothing = { typed: '', key: '', alreadyUsed: [], choices: [] };
