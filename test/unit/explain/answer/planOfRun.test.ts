@@ -224,6 +224,12 @@ describe('later pages on a context', () => {
     expect(servedByOf(walk({ version }).yours?.lane)).toBe(servedBy);
   });
 
+  it('may scan nearly all keys each, since the matches may all come first', () => {
+    // The pages then start at the keys 0, 100, 105 and so on to 145, and each scans to the end.
+    const { yours } = walk(V134, { servedBy: ['cache'] });
+    expect(yours?.lane).toMatchObject({ work: { scanned: { high: 1000 + 10 * 900 - 5 * 45 } } });
+  });
+
   it('are exact if every key matches', () => {
     const etcd = { keys: 50, evaluated: 50, pages: [] };
     const workedOut = { etcd, firstPageKeys: 5, ownRequests: [] };

@@ -1,5 +1,6 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Turns } from '#common/time/turns';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { connectTo, list, query, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 import { waitFor } from '#test/waitFor';
@@ -28,19 +29,28 @@ async function connected() {
 it('counts only the rows that it has sent, if Stop comes within a page', async () => {
   const etcd = await startDemoEtcd();
   server.after(() => etcd.stop());
-  for (let i = 1000; i < 7000; i++) {
+  for (let i = 1000; i < 1200; i++) {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'web', name: `a-${i}` } };
     etcd.store.put(Buffer.from(`/registry/pods/web/a-${i}`), Buffer.from(JSON.stringify(pod)));
   }
   const client = await server.start();
   await connectTo(client, etcd.endpoint);
 
-  // No batch is acknowledged, so the list cannot end before it is stopped.
+  // Stop arrives when the list first pauses among the page's keys. The later answer shows that it has.
   const stop = new CancellationTokenSource();
-  const listing = list(client, { limit: '6000' }, { acknowledged: true }, stop.token);
-  await waitFor(() => rowsOf(client).length > 0);
-  stop.cancel();
-  const { total, failure } = await listing;
+  vi.spyOn(Turns.prototype, 'due').mockReturnValueOnce(true);
+  vi.spyOn(Turns.prototype, 'give').mockImplementationOnce(async () => {
+    stop.cancel();
+    await client.request('etcdList/check', query());
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { total, failure } = await list(
+    client,
+    { limit: '200', readMode: 'pages' },
+    {},
+    stop.token,
+  );
+  expect(total.evaluated).toBeGreaterThan(rowsOf(client).length);
   expect([failure?.code, total.returned]).toEqual(['cancelled', rowsOf(client).length]);
 });
 
