@@ -342,15 +342,16 @@ function shownIds(
 }
 
 /**
- * Divides the grid's width among the shown columns. The name shrinks when room is short, then the
- * widest status, message or value, unless the user chose the columns. Free width goes to the texts
- * that are cut, and the rest to a value, a message, or the end of the row.
+ * Divides the grid's width among the shown columns. When room is short, a wide CHANGED shrinks, then
+ * the name, then the widest status, message or value, unless the user chose the columns. Free width
+ * goes to the texts that are cut, and the rest to a value, a message, or the end of the row.
  */
 function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean): ColumnsLayout {
   const flexible = shown.filter(({ isFixed }) => !isFixed);
   const withIds = (...ids: string[]): Sized[] =>
     ids.flatMap((id) => flexible.filter(({ column }) => column.id === id));
   const [name] = withIds('name', '=OBJECT');
+  const [changed] = withIds('changed');
   const [growing] = withIds('value', '=MESSAGE');
   const [widest] = flexible
     .filter((each) => each !== name)
@@ -360,7 +361,8 @@ function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean
   const widths = new Map(shown.map((each) => [each, each.width]));
   const left = (): number => [...widths.values()].reduce((rest, px) => rest - px, width);
   const resize = (each: Sized, min: number, max: number): void => {
-    widths.set(each, Math.max(min, Math.min(each.width + left(), max)));
+    const available = (widths.get(each) ?? 0) + left();
+    widths.set(each, Math.max(min, Math.min(available, max)));
   };
 
   if (left() > 0) {
@@ -368,6 +370,7 @@ function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean
       resize(each, each.width, needs(each.column));
     }
   } else {
+    if (changed) resize(changed, Math.min(changed.width, MAX_CELL_WIDTH), changed.width);
     if (name) resize(name, Math.min(name.width, MIN_NAME_WIDTH), name.width);
     if (widest && mayCut) resize(widest, least, widest.width);
   }

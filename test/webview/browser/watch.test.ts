@@ -133,6 +133,20 @@ describe.skipIf(noBrowser)('Watch', () => {
     await header.waitFor({ state: 'detached' });
   });
 
+  it('cuts a long change before the name of an object that is being deleted', async () => {
+    await watch();
+    await panel.page.setViewportSize({ width: 922, height: 700 });
+    const changes = [{ text: 'metadata.deletionTimestamp, '.repeat(5), count: 1, at: 0 }];
+    const row = data.row(12, { version: '99000', changes, isBeingDeleted: true });
+    await send({ kind: 'MODIFIED', row });
+
+    const cutWidth = (selector: string) =>
+      panel.page.locator(selector).evaluate((box) => box.scrollWidth - box.clientWidth);
+    expect(await cutWidth('.being-deleted [data-column=changed]')).toBeGreaterThan(0);
+    expect(await cutWidth('.being-deleted [data-column=name]')).toBe(0);
+    expect(await cutWidth('.grid')).toBe(0);
+  });
+
   it("gives a row's changes the room that few rows leave free", async () => {
     await watch();
     const changes = Array.from({ length: 10 }, (_, i) => ({

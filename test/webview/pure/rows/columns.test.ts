@@ -5,6 +5,7 @@ import {
   columnText,
   layoutColumns,
   wantedColumns,
+  withChangedColumn,
   withLeaseColumn,
   withFoundInColumn,
   withValueColumn,
@@ -126,6 +127,15 @@ describe('the columns of a list', () => {
       layoutColumns(pods, ['name', '=STATUS'], choice, room).tracks;
     expect(tracks()).toBe('120px 180px minmax(0, 1fr)');
     expect(tracks({ shown: ['name', '=IP'], widths: [] })).toBe('120px 200px minmax(0, 1fr)');
+  });
+
+  it.each([
+    [700, '420px 280px minmax(0, 1fr)'],
+    [660, '400px 260px minmax(0, 1fr)'],
+  ])('at %d px, cuts a wide CHANGED to a usual cell before it cuts the name', (width, tracks) => {
+    const all = withChangedColumn(pods);
+    const room = { width, needs: () => 420 };
+    expect(layoutColumns(all, ['name', 'changed'], undefined, room).tracks).toBe(tracks);
   });
 
   it('cuts a long namespace only in a narrow grid', () => {
