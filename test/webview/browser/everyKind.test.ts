@@ -40,6 +40,30 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
     await panel.says('Name a resource to explain it.');
   });
 
+  it('has no plan in Explain before a run, nor for its run once disconnected', async () => {
+    const panel = await openPanel(browser, { prepare: (host) => serveEveryKind(host, []) });
+    const explained = async (): Promise<string> => {
+      await panel.tab('Explain').click();
+      await panel.settled();
+      return panel.page.locator('.explain-tab').innerText();
+    };
+
+    await panel.textbox('resource').fill('/registry/');
+    await panel.textbox('labels').focus();
+    expect(await explained()).toContain('Name a resource to explain it.');
+
+    await panel.tab('Results').click();
+    await panel.run();
+    await panel.says('9 requests');
+    panel.host.notify('status', { state: 'disconnected' });
+    await panel.settled();
+    expect(await explained()).toContain('Name a resource to explain it.');
+
+    await panel.textbox('resource').fill('pods');
+    await panel.textbox('labels').focus();
+    expect(await explained()).not.toContain('Name a resource to explain it.');
+  });
+
   it('offers to try all kinds after the everyday ones were refused', async () => {
     const panel = await openPanel(browser, {
       prepare: (host) => serveEveryKind(host, [FORBIDDEN]),

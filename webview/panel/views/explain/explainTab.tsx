@@ -2,8 +2,8 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { cellText } from '#common/text/escape';
-import { isEveryKind } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
+import { asksEachKind } from '#protocol/connections/sources';
 import type { CostPlan } from '#protocol/costs/costPlan';
 import type { Chain, ExplainedList, VersionSource } from '#protocol/messages/explain';
 import { NO_COST_PLAN } from '#protocol/wording/kindsText';
@@ -11,7 +11,7 @@ import { planNote, yourSentence } from '#protocol/wording/planSentences';
 import type { ExplainState } from '../../explain/explainState';
 import { hidesRun } from '../../state';
 import type { PanelState } from '../../panelState';
-import { lacks } from '../../query/query';
+import { listsEveryKind } from '../../run/run';
 import { planOfRun } from '../../run/runPlan';
 import { whyRun } from '../../run/whyRun';
 import { EstimateView } from './estimateView';
@@ -22,7 +22,7 @@ import type { ViewProps } from '../view';
 
 export function ExplainTab(view: ViewProps): VNode {
   const { state, controller } = view;
-  const { tab, run, explain, whyPresses } = state;
+  const { tab, run, query, status, explain, whyPresses } = state;
   const { answer, failure, given, givenBy } = explain;
   const isOpen = tab === 'explain';
   const explainsRun = isOpen && run !== null && !hidesRun(state) && !explain.inLog;
@@ -42,8 +42,8 @@ export function ExplainTab(view: ViewProps): VNode {
   }, [whyPresses, answer === null]);
 
   // A restored run is of a context, although nothing is connected.
-  const isOfContext = lacks(state.status, 'keys') || (explainsRun && run.served);
-  if (isOfContext && isEveryKind(state.query)) {
+  const source = status.state === 'connected' ? status : undefined;
+  if (asksEachKind(query, source) || (explainsRun && listsEveryKind(run))) {
     return (
       <div class="explain-tab">
         <p>{NO_COST_PLAN}</p>
