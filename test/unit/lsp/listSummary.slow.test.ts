@@ -73,6 +73,11 @@ describe('the counts', () => {
     expect(costs.at(-1)?.text).toMatch(/^takes a share of the server's concurrency limit: up to/);
   });
 
+  it('are not needed for a get, which always takes one seat', () => {
+    const { costs } = afterRun('kubectl get pods web-1 -n shop', { returned: 1, continue: '' });
+    expect(costs.at(-1)?.text).toBe('takes 1 seat');
+  });
+
   it("have the size of kubectl's table if kubectl asks for one, and not that of the run", () => {
     const { answer, figures } = afterRun(TABLE, { counts: cache, continue: '' });
     expect(answer).toMatch(/It sends 100 Pods \(.* as a table\)/);

@@ -674,6 +674,25 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await focused()).toBe('Stop local cache of pods');
   });
 
+  it("has a watch cache's revision in its tooltip once it is ready and has one", async () => {
+    await open({
+      prepare: (host) => {
+        const watchCaches = [
+          data.watchCache(),
+          data.watchCache({ resource: 'nodes', state: 'stopped' }),
+          data.watchCache({ resource: 'events', revision: '0' }),
+        ];
+        host.start = { ...data.start(), watchCaches };
+      },
+    });
+    await panel.button('Stop local cache of pods').waitFor();
+    const lines = panel.page.locator('.watch-cache p');
+    expect(await lines.evaluateAll((all) => all.map((line) => line.getAttribute('title')))).toEqual(
+      ['At revision 84213, with 3 snapshots in memory', null, null],
+    );
+    expect(await lines.nth(1).innerText()).toMatch(/of nodes · stopped$/);
+  });
+
   it('restores the focus when the window regains it', async () => {
     await open({ ownDocument: true });
     const focused = () => panel.page.evaluate(() => document.activeElement?.id);
