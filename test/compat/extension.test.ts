@@ -526,8 +526,8 @@ describe('the history of 1.6.0', () => {
   const entries = new History(remembered(costStorage.workspaceState)).entries();
 
   it.each([
-    ['staging', 'pods', '5', '0 keys · with default settings → 5 Pods · 7.2 kB · 47 ms'],
-    ['staging', 'pods', '', '0 keys · with default settings → 10 Pods · 14.1 kB · 39 ms'],
+    ['staging', 'pods', '5', '0 keys · with API server defaults → 5 Pods · 7.2 kB · 47 ms'],
+    ['staging', 'pods', '', '0 keys · with API server defaults → 10 Pods · 14.1 kB · 39 ms'],
     ['staging', 'events', '2', '14 keys · 3 requests · worked out → 2 Events · 1.4 kB · 35 ms'],
     // After Next page.
     [
@@ -571,8 +571,8 @@ describe('the history of 1.7.0', () => {
   const withLimit = (limit: string) => entries.find(({ query }) => query.limit === limit)!;
 
   it.each([
-    ['5', 1, '0 keys · with default settings → 5 Pods · 7.2 kB · 36 ms'],
-    ['3', 2, '0 keys · with default settings → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
+    ['5', 1, '0 keys · with API server defaults → 5 Pods · 7.2 kB · 36 ms'],
+    ['3', 2, '0 keys · with API server defaults → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
     ['12', 'all', '30 keys · 3 requests · worked out → 30 Events · 3 pages · 17.4 kB · 54 ms'],
     ['2', 1, '254 keys · 7 requests · 63.5 kB · measured → 2 Pods · 144 ms'],
     ['20', 2, '40 keys · 2 streams · 10.0 kB · measured → 40 Pods · 2 pages · 120 ms'],
@@ -681,7 +681,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.3.0.json.
   it("of 1.3.0 restores a context's scanned objects, and a pinned run on an etcd", () => {
     const { run, pinned } = open(panelStates['1.3.0']);
-    expect(planText(run!)).toBe('0 keys · with default settings → 5 Pods · 7.2 kB · 90 ms');
+    expect(planText(run!)).toBe('0 keys · with API server defaults → 5 Pods · 7.2 kB · 90 ms');
     expect(figuresOf(run!).scanned).toBe(60);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
@@ -724,7 +724,7 @@ describe("the state of the panel's tab", () => {
       ['the update', updated],
       ['one more reload', open(JSON.parse(JSON.stringify(savedState(updated))))],
     ])('has a run on a context and a pinned run on an etcd after %s', (_, { run, pinned }) => {
-      expect(planText(run!)).toBe('0 keys · with default settings → 5 Pods · 7.2 kB · 47 ms');
+      expect(planText(run!)).toBe('0 keys · with API server defaults → 5 Pods · 7.2 kB · 47 ms');
       expect(planOfRun(run!).yours).toMatchObject({
         version: '1.34',
         lane: { work: { scanned: 60 } },
@@ -757,7 +757,7 @@ describe("the state of the panel's tab", () => {
     const updated = open(panelStates['1.7.0']);
     const reloaded = open(JSON.parse(JSON.stringify(savedState(updated))));
     for (const { run, pinned } of [updated, reloaded]) {
-      expect(planText(run!)).toBe('0 keys · with default settings → 5 Pods · 7.2 kB · 36 ms');
+      expect(planText(run!)).toBe('0 keys · with API server defaults → 5 Pods · 7.2 kB · 36 ms');
       expect(figuresOf(run!).scanned).toBe(60);
       expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
       expect(chartContent(run!, pinned)?.drawing).toMatchObject({

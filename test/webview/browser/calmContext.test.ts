@@ -63,7 +63,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await footerSays(panel, '100 rows');
     const withRows = await topOf(panel, '.grid-tools');
     steps[1]!();
-    await panel.says('with default settings');
+    await panel.says('with API server defaults');
     return [withRows - atStart, (await topOf(panel, '.grid-tools')) - withRows];
   }
 

@@ -1,7 +1,8 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { launch, noBrowser, openPanel, type OpenOptions, type Panel } from '../support/browser';
-import { firstPage, withContext } from '../support/contextStates';
+import { emptyQuery } from '../../../webview/panel/query/query';
+import { firstPage, footerSays, withContext } from '../support/contextStates';
 import * as data from '../support/data';
 
 describe.skipIf(noBrowser)('above the rows', () => {
@@ -41,6 +42,55 @@ describe.skipIf(noBrowser)('above the rows', () => {
     const gap = (await boxOf(panel, '.chart-box .strip')).x - bar.x - bar.width;
     expect(gap).toBeGreaterThan(0);
     expect(gap).toBeLessThan(50);
+  });
+
+  /** Lists with `count` requests for each page of rows, in what a window of 1,280 × 720 leaves. */
+  async function withBars(count: number, width: number, height = 624): Promise<Panel> {
+    const panel = await openPanel(browser, { width, height });
+    onTestFinished(panel.close);
+    panel.host.list = (_, emit) => {
+      for (let n = 1; n <= count; n++) {
+        const matched = n === count ? 100 : 0;
+        const request = data.request(n, { limit: 6400, keys: 6400, matched });
+        emit({ kind: 'request', request, done: true });
+      }
+
+      emit({ kind: 'rows', rows: data.rows(0, 100) });
+      return Promise.resolve(data.done({ total: data.total({ requests: count }) }));
+    };
+
+    const query = { ...emptyQuery, labelSelector: 'app=nginx' };
+    await panel.host.tell('runQuery', { handle: panel.host.handle, query, follow: false });
+    await footerSays(panel, 'more may follow');
+    await panel.settled();
+    return panel;
+  }
+
+  async function placeOfStrip(panel: Panel): Promise<string> {
+    const bars = await boxOf(panel, '.chart');
+    return (await boxOf(panel, '.chart-box .strip')).x > bars.x ? 'beside' : 'below';
+  }
+
+  it.each([
+    { count: 8, width: 860, height: 624, place: 'beside' },
+    { count: 8, width: 860, height: 700, place: 'below' },
+    { count: 15, width: 922, height: 624, place: 'below' },
+    { count: 15, width: 1222, height: 624, place: 'beside' },
+  ])(
+    'all $count bars have a label at $width × $height, with the strip $place them',
+    async ({ count, width, height, place }) => {
+      const panel = await withBars(count, width, height);
+      expect(await panel.page.locator('.chart .size').count()).toBe(count);
+      expect(await placeOfStrip(panel)).toBe(place);
+    },
+  );
+
+  it('the strip stays beside the bars after Next page', async () => {
+    const panel = await withBars(7, 922);
+    await panel.button('Next page').click();
+    await footerSays(panel, '200 rows');
+    await panel.says('7 earlier');
+    expect(await placeOfStrip(panel)).toBe('beside');
   });
 
   it('the query of the run appears after an edit, and moves no row', async () => {

@@ -46,7 +46,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await open(withContext(served.forbidden), { width: 1400, height: 620 });
       await allPages(panel);
       expect(await panel.lanes()).toEqual([
-        '0 keys with default settings → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
+        '0 keys with API server defaults → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
       ]);
       expect(await textOf('.plan-note')).toBe(
         "Your API server scans its cache again for each page, so an object can count more than once. The API server's own counters are unknown: this user may not read /metrics.",

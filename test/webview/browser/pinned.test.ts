@@ -55,7 +55,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await panel.textbox('namespace').press('Enter');
     await panel.page.getByText('Difference').waitFor();
     expect(await rowsOf(panel)).toEqual([
-      ['Run', 'Requests', 'From etcd or cache', 'Size of replies'],
+      ['Run', 'Requests', 'Objects read', 'Size of replies'],
       ['Pinned', 'pods -l app=nginx limit 100', '7 requests', '12,700 keys', '24.8 MB', '×'],
       ['Now', 'pods in web -l app=nginx limit 100', '3 requests', '700 keys', '1.4 MB'],
       ['Difference', '57 % fewer', '94 % fewer', '94 % less'],

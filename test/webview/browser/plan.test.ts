@@ -39,7 +39,7 @@ const STATES = {
     source: 'etcd',
     cost: costOf(inCache(20_000)),
     lanes: [
-      '0 keys with default settings → Your API server 1.34 would scan 20,000 in cache',
+      '0 keys with API server defaults → Your API server 1.34 would scan 20,000 in cache',
       `${OURS} → ${GOT}`,
     ],
   },
@@ -54,7 +54,7 @@ const STATES = {
     query: { resourceVersion: '0' },
     cost: costOf(inCache(20_000), { yours: { ignoresLimit: true, rows: 200 } }),
     lanes: [
-      '0 keys with default settings → Your API server 1.34 would scan 20,000 in cache → 200 Pods',
+      '0 keys with API server defaults → Your API server 1.34 would scan 20,000 in cache → 200 Pods',
       `${OURS} → ${GOT}`,
     ],
     note: 'With resourceVersion=0, its watch cache ignores the limit. To get pages, leave out resourceVersion=0.',
@@ -68,7 +68,7 @@ const STATES = {
     source: 'context',
     cost: firstPageCost,
     lanes: [
-      '0 keys with default settings → Your API server 1.34 scans 3,003 in cache',
+      '0 keys with API server defaults → Your API server 1.34 scans 3,003 in cache',
       `1,500 keys 4 requests · worked out → Without a cache for comparison, not run → ${ONE_REPLY}`,
     ],
   },
@@ -106,7 +106,7 @@ const STATES = {
     follow: true,
     cost: { ...costOf(inCache(3036)), lists: [workedOut(3035, 3035, [])] },
     lanes: [
-      `0 keys with default settings → Your API server 1.34 scans 3,036 in cache → ${TWO_REPLIES}`,
+      `0 keys with API server defaults → Your API server 1.34 scans 3,036 in cache → ${TWO_REPLIES}`,
     ],
     note: 'Your API server scans its cache again for each page',
   },
@@ -123,7 +123,7 @@ const STATES = {
     source: 'context',
     cost: { ...costOf(inCache(9000)), lists: [workedOut(3035, 100, [100])] },
     lanes: [
-      `0 keys with default settings → Your API server 1.34 scans 9,000 in cache → ${ONE_REPLY}`,
+      `0 keys with API server defaults → Your API server 1.34 scans 9,000 in cache → ${ONE_REPLY}`,
     ],
   },
   uncounted: {
@@ -221,7 +221,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     const { y } = await boxOf(panel, '.results');
 
     answer(STATES.etcd.cost);
-    await panel.says('with default settings');
+    await panel.says('with API server defaults');
     expect((await boxOf(panel, '.results')).y).toBe(y);
   });
 
@@ -234,7 +234,10 @@ describe.skipIf(noBrowser)('the plan', () => {
     };
 
     expect(await grey(STATES.etcd)).toEqual(['lane yours would']);
-    expect(await grey(STATES.cached)).toEqual(['lane uncached would', 'chart-box would']);
+    expect(await grey(STATES.cached)).toEqual([
+      'lane uncached would',
+      'chart-box side-by-side would',
+    ]);
     expect(await grey(STATES['no-cache'])).toEqual([]);
   });
 
@@ -278,6 +281,31 @@ describe.skipIf(noBrowser)('the plan', () => {
     },
   );
 
+  it('keeps any other note at 500 px', async () => {
+    const { page } = await drawn(STATES['ignored-limit'], { width: 500 });
+    expect(await page.locator('.plan-note').isVisible()).toBe(true);
+  });
+
+  it.each([
+    ['etcd', ['none', '" from etcd"']],
+    ['scanned-again', ['" from etcd"']],
+  ] as const)('says "from etcd" only once for %s at 500 px', async (name, endings) => {
+    const { page } = await drawn(STATES[name], { width: 500 });
+    const shown = await page
+      .locator('.lane-keys')
+      .evaluateAll((all) => all.map((keys) => getComputedStyle(keys, '::after').content));
+    expect(shown).toEqual(endings);
+  });
+
+  it.each([
+    { name: 'demo', width: 920, isSaid: true },
+    { name: 'demo', width: 919, isSaid: false },
+    { name: 'prefix', width: 920, isSaid: false },
+  ] as const)('says "one key per object" for $name at $width px: $isSaid', async (each) => {
+    const { page } = await drawn(STATES[each.name], { width: each.width });
+    expect(await page.getByText('one key per object').isVisible()).toBe(each.isSaid);
+  });
+
   it('leaves out the note on repeated scans at 500 px', async () => {
     const { page } = await drawn(STATES['scanned-again'], { width: 500 });
     await page.locator('.plan-note').waitFor({ state: 'attached' });
@@ -320,7 +348,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     await panel.tab('Explain').click();
     await panel.says('Cheaper');
     expect(await panel.lanes('.explain-tab')).toEqual([
-      'all Events with default settings → Your API server 1.34 does not use its cache → all matches',
+      'all Events with API server defaults → Your API server 1.34 does not use its cache → all matches',
     ]);
     await takePictures(panel, 'explain');
   });

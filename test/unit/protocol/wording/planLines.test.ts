@@ -44,7 +44,7 @@ const eitherOr: CostPlan = {
 it('draws a lane for the server and one for our run', () => {
   expect(drawPlan(onEtcd, { columns: 80 })).toEqual([
     'etcd ───────── 0 keys ────────> Your API server 1.34 ────────> 100 Pods',
-    '        with default settings   would scan 20,000 in cache',
+    '      with API server defaults  would scan 20,000 in cache',
     'etcd ━━━━━━ 12,700 keys ━━━━━━> This run ────────────────────> 100 Pods',
     '        7 requests · 34.8 MB    direct read, without a cache   566 ms',
   ]);
@@ -126,18 +126,24 @@ const uncounted = (reads: 'all' | 'untilFull') =>
   ({ is: 'unknown', servedBy: 'etcd', why: 'notCounted', reads }) as const;
 
 it.each<[Lane, YourServer['settings'], string, string, string]>([
-  [cached, 'defaults', '0 keys', 'with default settings', 'assumes default settings'],
+  [cached, 'defaults', '0 keys', 'with API server defaults', 'assumes default settings'],
   [cached, 'flags', '0 keys', 'worked out', 'flags'],
   [cached, 'replies', '0 keys', 'worked out', 'continue tokens'],
   [cached, 'probe', '0 keys', 'worked out', 'request of ours'],
   [{ ...fromEtcd, is: 'measured' }, 'counters', '700 keys', 'measured', 'metrics'],
   [fromEtcd, 'defaults', '700 keys', 'worked out', 'assumes default settings'],
   [estimated, 'replies', '~3,890 keys', 'estimated', 'allows 3,000 to 6,400 keys.'],
-  [uncounted('all'), 'defaults', 'all Pods', 'with default settings', 'assumes default settings'],
+  [
+    uncounted('all'),
+    'defaults',
+    'all Pods',
+    'with API server defaults',
+    'assumes default settings',
+  ],
   [byVersion(fromEtcd, cached), 'defaults', '0 or 700 keys', 'unknown', 'default settings'],
   [byVersion(uncounted('all'), cached), 'flags', '0 or all Pods', 'unknown', 'flags'],
   [byVersion(uncounted('untilFull'), cached), 'flags', '0 or more keys', 'unknown', 'flags'],
-  [byVersion(cached, cached), 'defaults', '0 keys', 'with default settings', 'default settings'],
+  [byVersion(cached, cached), 'defaults', '0 keys', 'with API server defaults', 'default settings'],
 ])('says how it knows the keys: case %#', (lane, settings, label, basis, evidence) => {
   const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings, lane } });
   expect(yours).toMatchObject({ keys: label, basis });
@@ -146,11 +152,18 @@ it.each<[Lane, YourServer['settings'], string, string, string]>([
 
 it.each<[Lane, string]>([
   [fromEtcd, 'worked out'],
+  [uncounted('all'), 'worked out'],
   [estimated, 'estimated'],
   [byVersion(fromEtcd, cached), 'not certain'],
 ])('says in the sentence how it knows the keys: case %#', (lane, basis) => {
   const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings: 'flags', lane } });
   expect(yours?.sentence).toContain(`(Kubernetes 1.34, ${basis})`);
+});
+
+it('assumes no settings in the sentence of a measured lane', () => {
+  const lane: Lane = { is: 'measured', work: { servedBy: 'etcd', keys: 700 } };
+  const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings: 'defaults', lane } });
+  expect(yours?.sentence).toContain('(Kubernetes 1.34, measured)');
 });
 
 it('gives no basis and no evidence for an arrow without a figure', () => {

@@ -28,6 +28,8 @@ import { focusById, type ViewProps } from '../view';
 const LOW_BARS_HEIGHT = 84;
 /** The share of their height that the bars keep in a short panel, which needs the room for rows. */
 const SHORT_SHARE = 2 / 3;
+/** The most bars that keep their labels beside the strip in a panel of 860 px. */
+const FEW_BARS = 8;
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
   const { pinned } = state;
@@ -43,6 +45,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
     () => run && chartContent(run, isPinned(run, pinned) ? null : pinned),
     [run && requestsOf(run), run?.phase, run?.etcdCost, pinned],
   );
+  const isStripBeside = useStripBeside(shown);
   const range = useMemo(
     () => (run ? keyRangeOf(run) : undefined),
     [run?.requests, run?.phase, run?.total, run?.etcdCost],
@@ -94,6 +97,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
     [shown, width, height],
   );
   const classes = ['chart-box'];
+  if (isStripBeside) classes.push('side-by-side');
   if (isFolded && shown) classes.push('folded');
   if (shown && !hasRun) classes.push('would');
   if (isOfOtherConnection(state)) classes.push('elsewhere');
@@ -138,6 +142,17 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
       </div>
     </section>
   );
+}
+
+/** Whether the strip of keys goes beside the bars, and not below them. */
+function useStripBeside(shown: ChartContent | null | undefined): boolean {
+  // A window of 1,400 px leaves about this much beside the side bar.
+  const isWide = useMediaQuery('(min-width: 1020px)');
+  const needsRows = useMediaQuery('(min-width: 860px) and (max-height: 699px)');
+
+  // After Next page, only the new bars need labels.
+  const { pages = [], newest = 0 } = shown?.drawing ?? {};
+  return isWide || (needsRows && pages.length - newest <= FEW_BARS);
 }
 
 /** Whether the query bar names another connection than the run's, even one that is still opening. */

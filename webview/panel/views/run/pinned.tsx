@@ -62,7 +62,7 @@ export function Pinned({ state, controller: { store } }: ViewProps): VNode | nul
           <th scope="col">Run</th>
           <td class="query" />
           <th scope="col">Requests</th>
-          <th scope="col">From etcd or cache</th>
+          <th scope="col">Objects read</th>
           <th scope="col">Size of replies</th>
         </tr>
         {row(

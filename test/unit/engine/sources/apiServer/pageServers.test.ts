@@ -174,7 +174,7 @@ describe('a run', () => {
       '0 keys, worked out from probe',
       1,
     ],
-    ['one small page', NO_CACHE, { limit: 500n }, '0 keys, with default settings', 0],
+    ['one small page', NO_CACHE, { limit: 500n }, '0 keys, with API server defaults', 0],
     ['version 0', OLD_ETCD, ANY, '0 keys, worked out from probe', 1],
     [
       'version 0 without a cache',
@@ -212,7 +212,7 @@ describe('a run', () => {
 
   it('takes no token of 1.38 for one of etcd', async () => {
     expect(await (await serve(NO_CACHE, 'v1.38.0')).run()).toMatchObject({
-      shows: '0 keys, with default settings',
+      shows: '0 keys, with API server defaults',
       servers: Array.from({ length: 5 }),
     });
   });
@@ -230,7 +230,7 @@ describe('a run', () => {
       if (query.get('labelSelector') === PROBE) throw new ClusterError('too many requests');
       return false;
     });
-    expect((await run(APP)).shows).toBe('0 keys, with default settings');
+    expect((await run(APP)).shows).toBe('0 keys, with API server defaults');
   });
 
   it('probes a later page without a selector, which would take more seats', async () => {
