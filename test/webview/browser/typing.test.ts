@@ -79,6 +79,23 @@ describe.skipIf(noBrowser)('while the user types', () => {
     expect(await box('namespace').inputValue()).toBe('web');
   });
 
+  it('keeps a pasted resource when Tab follows, although suggestions were open', async () => {
+    await open();
+    const { page, host } = panel;
+    const query = { ...defaultQuery, resource: 'secrets' };
+    host.handlers.pastedRequest = () => Promise.resolve({ query });
+    await box('resource').fill('kubectl get secrets');
+    await page.keyboard.press('Control+A');
+    await page.keyboard.press('Control+X');
+    await page.keyboard.type('conf');
+    await page.getByRole('option', { name: /^configmaps/ }).waitFor();
+    await page.keyboard.press('Control+V');
+    await expect.poll(() => box('resource').inputValue()).toBe('secrets');
+    await page.keyboard.press('Tab');
+    await panel.settled();
+    expect(await box('resource').inputValue()).toBe('secrets');
+  });
+
   it('keeps the token fields editable while they are invalid', async () => {
     await open();
     panel.host.handlers.encodeToken = encodeToken;

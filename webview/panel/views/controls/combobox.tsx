@@ -130,7 +130,7 @@ export function Combobox(props: ComboboxProps): VNode {
     if (!input.current || input.current.value === value) return;
 
     input.current.value = value;
-    if (complete) close();
+    close();
   }, [value]);
   useLayoutEffect(
     () => document.getElementById(`${label}-${active}`)?.scrollIntoView({ block: 'nearest' }),
