@@ -166,8 +166,9 @@ export class Outputs {
     const ending = format === 'receipt' ? 'receipt.jsonl' : format;
     const [resource, namespace] = [resourceText(run.query), run.query.namespace];
 
-    // Watched rows are newer than their list.
-    const revision = watch.rows && format !== 'receipt' ? null : run.total?.resourceVersion;
+    // Watched rows are newer than their list, and a list that went on after 410 Gone mixes revisions.
+    const isMixed = (watch.rows && format !== 'receipt') || run.snapshots.length > 0;
+    const revision = isMixed ? null : run.total?.resourceVersion;
 
     // A file of rows has no other place to say so. A watch has listed all rows.
     const isUnfinished = run.phase !== 'done' && !watch.rows;
