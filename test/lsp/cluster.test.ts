@@ -338,6 +338,21 @@ describe('hovers and counts', () => {
     await expect.poll(() => hover('service.yaml', 'app:')).not.toContain('Counted');
   });
 
+  it('drops old matches beside a higher count, also if the role forbids workloads', async () => {
+    const stored = [...SHOP];
+    const { open, hover } = await editor(stored, { failures: { deployments: 403 } });
+    const text = () => hover('service.yaml', 'app:');
+    await open('service.yaml', service('orders', { app: 'orders' }));
+    await expect.poll(text).toMatch(/all 5 Pods[^]*Matches: /);
+
+    stored.push(pod('orders-d', { app: 'orders' }, 'Deployment/orders'));
+    const later = systemClock.monotonic() + 600_000;
+    const clock = vi.spyOn(systemClock, 'monotonic').mockReturnValue(later);
+    server.after(() => clock.mockRestore());
+    await expect.poll(text).toContain('all 6 Pods');
+    expect(await text()).not.toContain('Matches: ');
+  });
+
   it('explains a count above a mark that says that nothing is selected', async () => {
     const files = { 'orders.yaml': orders({ tier: 'apis' }) };
     const { open, shows, hover } = await editor(SHOP, { files });

@@ -10,7 +10,7 @@ import { thousands } from '#common/text/numbers';
 import { storedName } from '#selectors/language/across/places';
 import { isMet } from '#selectors/language/across/search';
 import { foldOwned } from '#selectors/language/manifest/summaries/foldOwned';
-import { isTarget, type ObjectSummary } from '#selectors/language/manifest/summaries/summary';
+import type { ObjectSummary } from '#selectors/language/manifest/summaries/summary';
 import type { SelectorInfo } from '#selectors/language/model';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import type { SourceId } from '#protocol/connections/sources';
@@ -99,9 +99,8 @@ function disagree(selector: SelectorInfo, index: LabelIndex, stored: StoredObjec
     (sum, { object, count }) => sum + (isWorkload(object) ? count : 1),
     0,
   );
-  const { resource } = selector.target;
-  const hasAll =
-    isTarget(resource) && namespacesIn(selector).every((each) => stored.isComplete(resource, each));
+  const { resource = '' } = selector.target;
+  const hasAll = namespacesIn(selector).every((each) => stored.hasList(resource, each));
   return hasAll ? named !== counted : named > counted;
 }
 
