@@ -92,7 +92,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       const code = workbench();
       await panel.run({ limit: '10' });
       await panel.button('Fetch all pages').click();
-      await answer(/^Read another 20 MB for 100 ConfigMaps, with 20 more/, 'Cancel', 'panel');
+      await answer(/^Read another 20 MB for 100 ConfigMaps so far, with 20 /, 'Cancel', 'panel');
       await panel.footerSays(/^110 rows · stopped/);
       await code.screenshot('panel after a no');
       await panel.menu('Export', /^Rows as CSV…/);

@@ -118,7 +118,7 @@ describe.each([
       { follow: true, more: { run } },
     );
     expect(questions).toEqual([
-      'Read another 21 MB for 21 ConfigMaps, with 8 more to come. Read the rest?',
+      'Read another 21 MB for 21 ConfigMaps so far, with 8 more to come. Read the rest?',
     ]);
   });
 
