@@ -386,7 +386,7 @@ function started({ run, status }: PanelState, message: Begin): Run {
   return continuedRun(run, message);
 }
 
-/** The tab to show when a list starts. It leaves the Token tab, except by that tab's own Next page. */
+/** The tab to show when a list starts. It leaves the Continue token tab, except by that tab's own Next page. */
 function tabForNewList({ tab, run }: PanelState): PanelTab {
   // History opens the Requests tab only because a past run has no rows.
   const isOpenedByHistory = tab === 'roundTrips' && run?.past === true;

@@ -225,8 +225,11 @@ const cases: Case[] = [
     shows: /Did you mean/i,
     gaps: [
       // Without the probe, or the version that it needs, the plan rests on the rules and says so.
-      { request: /probe/, says: /by default|default settings|not worked out/ },
-      { ...VERSION, says: /version could not be read|by default|default settings|not worked out/ },
+      { request: /probe/, says: /API server defaults|by default|default settings|not worked out/ },
+      {
+        ...VERSION,
+        says: /version could not be read|API server defaults|by default|default settings|not worked out/,
+      },
       ETCD_PAGES,
       { request: /limit=8/, says: /labels could not be read/ },
     ],
