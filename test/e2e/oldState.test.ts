@@ -85,7 +85,9 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
     await two.writer.put(key, value);
     await two.writer.delete(key);
     const team = { name: 'shop', apps: { mail: 3 }, mayRead: ['pods'] };
-    cluster = await startTeamCluster(findKubernetes()!, [team], stops);
+    // By default, a new API server has no counts for a minute or two.
+    const countsSoon = ['--etcd-count-metric-poll-period=2s'];
+    cluster = await startTeamCluster(findKubernetes()!, [team], stops, countsSoon);
     await create('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', ADMIN);
     await create('/api/v1/namespaces', { metadata: { name: 'team-00' } });
     const maxAge = { 'etcdList.completion.maxAgeSeconds': MAX_AGE_SECONDS };
@@ -103,7 +105,8 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
     async function type(panel: ListPanel, field: QueryText | 'Filter', text: string) {
       const { keyboard } = workbench().page;
       await panel.field(field).click();
-      await keyboard.press('ControlOrMeta+A');
+      // After Ctrl+A, VS Code's own Select All could arrive among the typed letters.
+      await panel.field(field).selectText();
       await keyboard.type(text);
     }
 

@@ -81,13 +81,14 @@ export async function startTeamCluster(
   programs: string,
   teams: readonly Team[],
   stops: (() => Promise<void> | void)[],
+  flags: readonly string[] = [],
 ): Promise<TeamCluster> {
   const certificates = makeCertificates();
   stops.unshift(() => certificates.remove());
   const etcd = await startEtcd('3.7', { tls: { certificates, mode: 'mutual' } });
   stops.unshift(() => etcd.stop());
   const binary = join(programs, 'kube-apiserver');
-  const server = await startApiServer({ binary, etcdUrl: etcd.url, certificates });
+  const server = await startApiServer({ binary, etcdUrl: etcd.url, certificates, flags });
   const api = new ApiClient(server);
   stops.unshift(() => api.close(), server.stop);
 
