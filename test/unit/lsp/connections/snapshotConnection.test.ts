@@ -64,13 +64,15 @@ it('asks to open an overwritten snapshot again, and then reads the new one', asy
 });
 
 it('reads later pages from a snapshot that was replaced, but starts no list on it', async () => {
-  const [latest, next] = [join(folder, 'rotated.db'), join(folder, 'next.db')];
+  const latest = join(folder, 'rotated.db');
   writeFileSync(latest, readFileSync(path));
   const client = await server.start();
   await client.request('etcdList/connectSnapshot', { path: latest });
   const run = await list(client, { limit: '1' });
-  writeFileSync(next, boltFile({ key: [] }));
-  renameSync(next, latest);
+
+  // Windows can move an open file away, but cannot move another file over it.
+  renameSync(latest, join(folder, 'rotated.1.db'));
+  writeFileSync(latest, boltFile({ key: [] }));
 
   await list(client, { limit: '1' }, { more: { run } });
   expect(rowsOf(client).map(({ name }) => name)).toEqual(['a', 'c']);
