@@ -4,7 +4,7 @@ import { readPages, type PageStore } from '#engine/lists/pages';
 import type { ListOptions } from '#engine/store/interfaces';
 
 /** Reads two pages of two objects, which arrive one at a time. Returns the order of events. */
-async function eventsOf(overlaps: boolean): Promise<string[]> {
+async function eventsOf(overlaps: boolean, isSlow = false): Promise<string[]> {
   const events: string[] = [];
   const store: PageStore<string> = {
     async getList({ predicate }, hooks) {
@@ -22,8 +22,8 @@ async function eventsOf(overlaps: boolean): Promise<string[]> {
   const { rows } = await readPages(list, {
     signal: new AbortController().signal,
     onItems: async ([item]) => {
+      if (isSlow) await nextTurn();
       events.push(`print ${item!.object}`);
-      await nextTurn();
     },
     onPage: () => void events.push('end'),
   });
@@ -32,7 +32,7 @@ async function eventsOf(overlaps: boolean): Promise<string[]> {
 }
 
 it('reads on only when the rows so far are printed', async () => {
-  expect((await eventsOf(false)).join()).toBe(
+  expect((await eventsOf(false, true)).join()).toBe(
     'read a,print a,read b,print b,end,read c,print c,read d,print d,end',
   );
 });
