@@ -41,6 +41,7 @@ it.each([
   'lint manifests --user root Tulip7',
   'get --user root Tulip7 pods',
   'get --user root Tulip7',
+  'get --user root tulip.seven.x pods',
   'history --user=root Tulip7 widgets',
   'run --user root Tulip7 queries.etcdlist',
 ])('does not repeat the word after the user in %s', async (line) => {

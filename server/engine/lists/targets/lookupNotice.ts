@@ -1,6 +1,6 @@
 /** What the search for a resource read, chose or skipped. `word` is what the user typed. */
 export type LookupNotice =
-  | { readonly kind: 'readingDefinition'; readonly name: string }
+  | { readonly kind: 'readingDefinition' }
   | {
       readonly kind: 'searching' | 'checkingShortName';
       readonly word: string;

@@ -133,7 +133,7 @@ async function findByFullName(word: string, lookup: Lookup): Promise<DefinitionM
   if (found?.resource.custom !== true) return undefined;
 
   const name = qualifiedName(found.resource);
-  lookup.notice({ kind: 'readingDefinition', name });
+  lookup.notice({ kind: 'readingDefinition' });
   const definition = await lookup.catalog.readDefinition(name);
   if (definition === undefined) return undefined;
   return checkedMatch(definition, found.version, []);

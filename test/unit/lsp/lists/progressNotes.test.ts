@@ -9,7 +9,7 @@ it('marks the note about reading a definition as progress', async () => {
   await list(client, { resource: 'widgets.example.com' }, { cells: true });
   expect(client.events.map(({ body }) => body)).toContainEqual({
     kind: 'notice',
-    text: 'reading the CRD of widgets.example.com',
+    text: "reading the resource's CRD",
     isProgress: true,
   });
 });
