@@ -92,7 +92,7 @@ function keyOf(request: FileRequest, earlier: QueryKeys): string {
   const parent = continueOf === null ? 'first' : earlier[continueOf];
 
   // A run can discover a CRD, and must still belong to its query afterwards.
-  const written = { ...query, ...unresolved, isNamespaceAssumed: undefined };
+  const written = { ...query, ...unresolved };
   const texts = Object.entries(written).sort(([a], [b]) => (a < b ? -1 : 1));
   const all = JSON.stringify([parent, follow, context, kubeconfig, texts]);
   return createHash('sha256').update(all).digest('base64');

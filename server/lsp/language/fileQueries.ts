@@ -1,6 +1,7 @@
 /** The queries of an open document, for the extension to run. */
 import type { TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { readFilters } from '#common/text/listFilters';
 import type { Query, QueryRequest } from '#selectors/language/query/model';
 import { hasLimit } from '#selectors/language/query/paging';
 import { requestHeading } from '#selectors/language/query/requestHeading';
@@ -64,23 +65,20 @@ function fileQueryOf(document: TextDocument, query: Query): FileQuery {
 export const knownMatch = (request: QueryRequest): ListQuery['resourceVersionMatch'] | undefined =>
   (['', 'Exact', 'NotOlderThan'] as const).find((known) => known === request.resourceVersionMatch);
 
+/** Converts a parsed request into one that can run. Its remarks stay behind, since queries are compared member by member. */
 export function fileRequestOf(request: QueryRequest): FileRequest {
-  const {
-    continue: from,
-    paging,
-    limit,
-    named,
-    mayBeMissing = false,
-    cluster,
-    usesContextNamespace,
-    watch,
-    ...same
-  } = request;
+  const { continue: from, paging, limit, named, mayBeMissing } = request;
+  const { cluster, usesContextNamespace } = request;
   const query: ListQuery = {
-    ...same,
-    resourceVersionMatch: knownMatch(request) ?? '',
+    resource: request.resource,
+    namespace: request.namespace,
+    ...readFilters((name) => request[name]),
     limit: hasLimit(limit) ? limit : '',
+    resourceVersion: request.resourceVersion,
+    resourceVersionMatch: knownMatch(request) ?? '',
     continueToken: from.kind === 'token' ? from.token : '',
+    readMode: request.readMode,
+    skipUnreadable: request.skipUnreadable,
     ...(named && !mayBeMissing ? { named } : {}),
   };
   const continueOf = from.kind === 'query' ? from.index : null;

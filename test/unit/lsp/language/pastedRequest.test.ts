@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { queryMembers } from '#protocol/model';
 import { range } from '#test/lists/shards';
 import { startClient, type Client } from '#test/processes/lspClient';
 import { pastedRequests } from '#test/reports/pastedRequests';
@@ -40,6 +41,17 @@ describe('a pasted request', () => {
     ['list pods --limit=10 --follow', { isKubectl: false, toEnd: true }],
   ])('says who sends %s', async (text, sender) => {
     expect(await paste(text)).toMatchObject({ client: sender });
+  });
+
+  it.each([
+    'kubectl get pods --sort-by=.metadata.name',
+    'kubectl get widgets.example.com',
+    'kubectl get pods -A -w -o name',
+    ...pastedRequests,
+  ])('has only the members of a query: %s', async (text) => {
+    const pasted = await paste(text);
+    const members = Object.keys('query' in pasted ? pasted.query : pasted);
+    expect(members.filter((name) => !(name in queryMembers))).toEqual([]);
   });
 
   it("says that a command without a namespace reads its context's", async () => {
