@@ -1,6 +1,7 @@
 /** What the user asks to recover, and the stored states that answer it. */
 import type { PrefixCut } from '#common/text/prefixCut';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { Deletion } from '#engine/sources/deletionTally';
 import type { HistoryCost, Unsearched } from '#protocol/reports/history';
 
 export interface RecoveryQuery {
@@ -103,7 +104,7 @@ export interface NotDeleted extends DatedObject {
 /** A found object that is still being deleted at the source's latest revision. */
 export interface HeldObject extends ObjectName {
   readonly uid: string;
-  readonly finalizers: readonly string[];
+  readonly deletion: Deletion;
 }
 
 export interface DatedObject extends ObjectName {

@@ -59,7 +59,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.connect('staging');
       await panel.run({ resource: 'configmaps' });
       await panel.frame
-        .getByText(/held by the finalizer a.example\/guard/)
+        .getByText(/It has the finalizer a.example\/guard/)
         .first()
         .waitFor();
       const marks = ['held', 'plain'].map((name) =>

@@ -1,11 +1,11 @@
-/** Says which objects of a list are being deleted and what holds them, and whether their namespace is. */
+/** Says which objects of a list are being deleted and which finalizers they have, and whether their namespace is. */
 import { utf8 } from '#common/cluster/bytes';
-import { cellText, plainText, truncate } from '#common/text/escape';
+import { cellText, plainText } from '#common/text/escape';
 import { isEveryKind } from '#common/text/keyPrefix';
 import { thousands } from '#common/text/numbers';
 import { utcMoment } from '#common/text/utcTime';
 import type { Clock } from '#common/time/clock';
-import { isEtcdError } from '#engine/etcd/errors';
+import { isDenied, isEtcdError } from '#engine/etcd/errors';
 import { DecodeError } from '#engine/kube/decode/errors';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { isBeingDeleted } from '#engine/kube/decode/object';
@@ -13,32 +13,44 @@ import type { StoredObject } from '#engine/kube/decode/storedObject';
 import { toPrintable, withoutSecretData } from '#engine/kube/print/printable';
 import { normalizeRoot } from '#engine/kube/resources/resources';
 import type { ListRequest } from '#engine/lists/request';
-import { deletionStart, holdingFinalizers } from '#engine/lists/targets/deletion';
-import { listAt, textAt } from '#engine/lists/targets/jsonFields';
+import { deletionStart } from '#engine/lists/targets/deletion';
+import { textAt } from '#engine/lists/targets/jsonFields';
 import type { StoredValue } from '#engine/lists/targets/target';
-import type { NamespaceRead, OpenList, Source } from '#engine/sources/source';
+import {
+  DeletionTally,
+  readDeletion,
+  tallyDeletions,
+  type Deletion,
+} from '#engine/sources/deletionTally';
+import {
+  NAMESPACE_READ_MS,
+  type NamespaceRead,
+  type OpenList,
+  type Source,
+} from '#engine/sources/source';
 import type { ListItem } from '#engine/store/interfaces';
-import { heldByText } from '#protocol/wording/deletionText';
+import { deletionSentences } from '#protocol/wording/deletionText';
 
-const MAX_FINALIZERS = 100;
-const MAX_MESSAGE_LENGTH = 1000;
-
-interface Deletions {
-  readonly count: number;
-  /** The object whose deletion began first, and when, in ms since 1970. */
-  readonly first: { readonly name: string; readonly since: number };
-  readonly finalizers: readonly string[];
+interface MarkedObject extends Deletion {
+  readonly name: string;
+  /** When its deletion began, in ms since 1970. */
+  readonly since: number;
+  /** Only a Pod has a grace period. This is its end. */
+  readonly deadline?: number | undefined;
 }
 
 export class DeletedObjects {
-  /** By deadline, since a snapshot's time is looked up only at the end. */
-  private readonly deletions = new Map<number, Deletions>();
+  private readonly tally = new DeletionTally();
+  /** The counted object whose deletion began first. */
+  private first: MarkedObject | undefined;
+  /** A snapshot's Pods wait here, since its time is looked up only at the end. */
+  private readonly unjudged: MarkedObject[] = [];
   private hasRows = false;
 
   constructor(
     private readonly source: Pick<Source, 'etcd' | 'snapshot'>,
     private readonly request: Pick<ListRequest, 'resource' | 'namespace' | 'continueToken'>,
-    private readonly opened: Pick<OpenList, 'readNamespace'>,
+    private readonly opened: Pick<OpenList, 'namespace'>,
     private readonly run: { readonly clock: Clock; readonly signal: AbortSignal },
   ) {}
 
@@ -55,13 +67,26 @@ export class DeletedObjects {
     const masked = maskedJson(object, key);
     const needsNamespace = namespace !== '' && this.request.namespace === '';
     const path = withoutSecretData(needsNamespace ? `${namespace}/${name}` : name, object, key);
-    const first = { name: path, since: deletionStart(markedAt, masked) };
-    const one = { count: 1, first, finalizers: holdingFinalizers(masked) ?? [] };
+    const isPod = object.kind === 'Pod' && object.apiVersion === 'v1';
+    const marked: MarkedObject = {
+      // Damage may hide the finalizers of a Pod, so we must not say that it has none.
+      ...(readDeletion(masked) ?? { finalizers: [] }),
+      isOverdue: isPod && masked !== undefined,
+      name: path,
+      since: deletionStart(markedAt, masked),
+      deadline: isPod ? markedAt : undefined,
+    };
 
-    // Only a Pod has a deadline.
-    const deadline = object.kind === 'Pod' && object.apiVersion === 'v1' ? markedAt : -Infinity;
-    const others = this.deletions.get(deadline);
-    this.deletions.set(deadline, others ? merge(others, one) : one);
+    if (isPod && this.source.snapshot) this.unjudged.push(marked);
+    else this.count(marked, this.run.clock.now());
+  }
+
+  /** Counts an object, unless it is a Pod that is still within its grace period at `time`. */
+  private count(marked: MarkedObject, time: number): void {
+    if (marked.deadline !== undefined && marked.deadline > time) return;
+
+    this.tally.add(marked);
+    if (this.first === undefined || marked.since < this.first.since) this.first = marked;
   }
 
   /** The notes on a list of this revision, each without its last full stop. */
@@ -72,24 +97,23 @@ export class DeletedObjects {
   }
 
   private async describeObjects(revision: bigint): Promise<string | undefined> {
-    if (this.deletions.size === 0) return undefined;
+    if (this.unjudged.length > 0) {
+      const { findWriteTime } = await import('#engine/sources/snapshot/writeTime');
 
-    // If a snapshot does not tell its time, all deadlines have passed.
-    const { findWriteTime } = await import('#engine/sources/snapshot/writeTime');
-    const { source, run } = this;
-    const time = source.snapshot
-      ? await findWriteTime(source, run.signal, revision)
-      : run.clock.now();
-    const overdue = [...this.deletions].filter(([deadline]) => deadline <= (time ?? Infinity));
-    if (overdue.length === 0) return undefined;
+      // If a snapshot does not tell its time, all deadlines have passed.
+      const time = (await findWriteTime(this.source, this.run.signal, revision)) ?? Infinity;
+      for (const pod of this.unjudged.splice(0)) this.count(pod, time);
+    }
 
-    const { count, first, finalizers } = overdue.map(([, each]) => each).reduce(merge);
-    const [name, since] = [plainText(first.name), utcMoment(first.since)];
-    const held = heldByText(finalizers);
-    if (count === 1) return `1 object (${name}) is being deleted, since ${since}${held}`;
+    if (this.first === undefined) return undefined;
 
-    // The finalizers are those of all objects, so they must not follow the name of one.
-    return `${thousands(count)} objects are being deleted${held}; the first (${name}) since ${since}`;
+    const { deletions } = this.tally;
+    const [name, since] = [plainText(this.first.name), utcMoment(this.first.since)];
+    const opening =
+      deletions.objects === 1
+        ? `1 object (${name}) is being deleted, since ${since}`
+        : `${thousands(deletions.objects)} objects are being deleted, the first (${name}) since ${since}`;
+    return [opening, ...deletionSentences(deletions)].join('. ');
   }
 
   /** Only for the first page of a list of every kind in one namespace. */
@@ -98,22 +122,24 @@ export class DeletedObjects {
     if (!isEveryKind(this.request) || name === '' || continueToken !== '') return undefined;
 
     const subject = `the namespace ${plainText(name)}`;
-    const namespace = await (this.opened.readNamespace?.() ?? this.readStoredNamespace(revision));
+    const namespace = this.opened.namespace?.() ?? (await this.readStoredNamespace(revision));
+    if (namespace instanceof Error) {
+      return `could not check whether ${subject} is Terminating: ${cellText(namespace.message).replace(/\.$/, '')}`;
+    }
+
     if (namespace === 'missing') {
       return this.hasRows ? `${subject} no longer exists, but it still has objects` : undefined;
     }
 
+    const deletion = readDeletion(namespace);
     const since = Date.parse(textAt(namespace, 'metadata', 'deletionTimestamp'));
-    if (Number.isNaN(since)) return undefined;
+    if (deletion === undefined || Number.isNaN(since)) return undefined;
 
-    const conditions = listAt(namespace, 'status', 'conditions')
-      .filter((each) => textAt(each, 'status') === 'True')
-      .map((each) => `${textAt(each, 'type')}: ${textAt(each, 'message').replace(/\.$/, '')}`)
-      .map((text) => cellText(truncate(text, MAX_MESSAGE_LENGTH)));
-    return [`${subject} is Terminating, since ${utcMoment(since)}`, ...conditions].join('. ');
+    const sentences = deletionSentences(tallyDeletions([deletion]));
+    return [`${subject} is Terminating, since ${utcMoment(since)}`, ...sentences].join('. ');
   }
 
-  /** Undefined if etcd refuses or fails the read, which must not fail a list that is complete. */
+  /** Returns etcd's error, which must not fail a list that is complete. */
   private async readStoredNamespace(revision: bigint): Promise<NamespaceRead> {
     const { etcd, snapshot } = this.source;
     if (etcd === undefined) return undefined;
@@ -127,7 +153,9 @@ export class DeletedObjects {
     const { namespace } = this.request;
     const key = utf8(`${normalizeRoot(root)}namespaces/${namespace}`);
     try {
-      const [kv] = (await reader.range({ key, revision }, { signal })).kvs;
+      const [kv] = (
+        await reader.range({ key, revision }, { signal, deadlineMs: NAMESPACE_READ_MS })
+      ).kvs;
       if (kv) return withObject(kv, etcd, (object) => maskedJson(object, key));
 
       // Damage may have taken the Namespace, and an etcd for Events has none.
@@ -136,17 +164,9 @@ export class DeletedObjects {
       return isMissing ? 'missing' : undefined;
     } catch (error) {
       if (signal.aborted || !isEtcdError(error)) throw error;
-      return undefined;
+      return isDenied(error) ? undefined : error;
     }
   }
-}
-
-function merge(a: Deletions, b: Deletions): Deletions {
-  return {
-    count: a.count + b.count,
-    first: b.first.since < a.first.since ? b.first : a.first,
-    finalizers: [...new Set([...a.finalizers, ...b.finalizers])].slice(0, MAX_FINALIZERS),
-  };
 }
 
 /** Undefined if the object is damaged. */

@@ -1,9 +1,10 @@
 /** Quotes what an object says is wrong with it. */
 import { cellText, plainText, truncate } from '#common/text/escape';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
-import { holdingFinalizers } from '#engine/lists/targets/deletion';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import { readDeletion, tallyDeletions } from '#engine/sources/deletionTally';
 import type { ObjectProblem } from '#protocol/messages/links';
+import { deletionSentences } from '#protocol/wording/deletionText';
 import { MAX_CELL_LENGTH } from './rows';
 
 const MAX_PROBLEMS = 20;
@@ -39,8 +40,10 @@ const wordsOf = (value: JsonValue | undefined): string =>
   [textAt(value, 'reason'), textAt(value, 'message').trim()].filter(Boolean).join(': ');
 
 function finalizerProblems(object: JsonObject): ObjectProblem[] {
-  const names = holdingFinalizers(object) ?? [];
-  return names.length > 0 ? [{ subject: 'Held by finalizers', text: names.join(', ') }] : [];
+  // A Namespace's conditions are quoted with those of all other kinds.
+  const { finalizers = [] } = readDeletion(object) ?? {};
+  const sentences = deletionSentences(tallyDeletions([{ finalizers }]));
+  return sentences.map((each) => ({ subject: `This object is being deleted. ${each}.`, text: '' }));
 }
 
 function containerProblems(status: JsonValue | undefined): ObjectProblem[] {

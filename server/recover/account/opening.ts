@@ -1,7 +1,9 @@
 /** What a reader must know first: that what they named is not deleted, or not yet. */
 import { cellText } from '#common/text/escape';
 import { wrapText } from '#common/text/wrapText';
-import { heldByText } from '#protocol/wording/deletionText';
+import { tallyDeletions } from '#engine/sources/deletionTally';
+import { deletionSentences } from '#protocol/wording/deletionText';
+import type { HeldObject } from '../found';
 import type { Recovery } from '../recover';
 import { builtInKindOf } from '../verdict';
 import { adviseRevision } from './lacks';
@@ -51,24 +53,43 @@ function namespaceLines({ search }: Recovery): string[] {
   ];
 }
 
-/** Says which objects still existed, what held them, and what the end of their deletion takes along. */
+/** Says which objects still existed, which finalizers they have, and what their deletion takes along. */
 export function heldLines({ search }: Recovery, options: AccountOptions): string[] {
   const { held = [], latestRevision, root } = search;
   const [first] = held;
   if (first === undefined) return [];
 
-  const names = listObjects(held, options.verbose, options.query.namespace === '');
-  const holders = heldByText(held.flatMap((each) => each.finalizers)) || ', being deleted';
-  const fact = `At revision ${latestRevision}, ${names} still existed${holders}.`;
-  if (held.every((each) => each.finalizers.includes('orphan'))) return wrapped(fact);
+  const list = (objects: readonly HeldObject[]): string =>
+    listObjects(objects, options.verbose, options.query.namespace === '');
+  const verb = held.length === 1 ? 'was' : 'were';
+  const sentences = [
+    `At revision ${latestRevision}, ${list(held)} ${verb} still being deleted`,
+    ...deletionSentences(tallyDeletions(held.map(({ deletion }) => deletion))),
+  ];
 
-  const warning =
-    'When a deletion ends, Kubernetes also deletes what the object owns, unless those ownerReferences are removed first.';
+  const has = (finalizer: string, { deletion }: HeldObject): boolean =>
+    deletion.finalizers.includes(finalizer);
+  const cascading = held.filter((each) => !has('orphan', each));
+  if (cascading.length === 0) return wrapped(`${sentences.join('. ')}.`);
+
+  const inForeground = cascading.filter((each) => has('foregroundDeletion', each));
+  const inBackground = cascading.filter((each) => !has('foregroundDeletion', each));
+  if (inForeground.length > 0) {
+    sentences.push(`Kubernetes is already deleting the objects owned by ${list(inForeground)}`);
+  }
+
+  if (inBackground.length > 0) {
+    sentences.push(
+      `When the deletion of ${list(inBackground)} ends, Kubernetes also deletes the owned objects, unless their ownerReferences are removed first`,
+    );
+  }
+
   const isInOneNamespace = held.every(({ namespace }) => namespace === first.namespace);
   const place = isInOneNamespace && first.namespace !== '' ? ['-n', first.namespace] : [];
   const uid = held.length === 1 ? first.uid : 'UID';
+  const reach = place.length === 0 ? 'reads every object in etcd, and lists' : 'lists';
   return [
-    ...wrapped(`${fact} ${warning} This lists what mentions it:`),
+    ...wrapped(`${sentences.join('. ')}. This command ${reach} what mentions an owner's uid:`),
     `  ${cellText(options.command(['get', root, ...place, `--contains=${uid}`]))}`,
   ];
 }

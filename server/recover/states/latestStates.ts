@@ -1,7 +1,7 @@
 /** Finds what still exists of the found objects. */
 import type { KeyValue } from '#engine/etcd/interfaces';
-import { holdingFinalizers } from '#engine/lists/targets/deletion';
 import { textAt } from '#engine/lists/targets/jsonFields';
+import { readDeletion } from '#engine/sources/deletionTally';
 import type { RawKey } from '#engine/sources/history/keyPlaces';
 import type { DatedObject, FoundObject, HeldObject } from '../found';
 import { whyLeftOut } from '../manifests/whyLeftOut';
@@ -22,9 +22,9 @@ export function findHeld(
     .filter((kv) => created.get(rawKey(kv)) === kv.createRevision && finder.isBeingDeleted(kv))
     .flatMap((kv) => {
       const object = finder.peek(kv);
-      const finalizers = holdingFinalizers(object);
+      const deletion = readDeletion(object);
       const uid = textAt(object, 'metadata', 'uid');
-      return finalizers ? { ...finder.nameOf(rawKey(kv)), uid, finalizers } : [];
+      return deletion ? { ...finder.nameOf(rawKey(kv)), uid, deletion } : [];
     });
 }
 

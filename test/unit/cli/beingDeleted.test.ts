@@ -58,12 +58,12 @@ describe.each([
     ['cm -n yard', 'main'],
     ['cm -A -o yaml', 'yard/main'],
     ['/registry/ -n yard', 'main'],
-  ])('get %s has one note on how many, since when and what holds them', async (words, first) => {
+  ])('get %s has one note on how many, since when and their finalizers', async (words, first) => {
     const run = await start([object('Namespace', 'yard'), ...MAPS]);
     const { code, stderr } = await run(`get ${words}`);
     expect([code, ...(stderr.match(/.*(being deleted|Terminating|no longer).*/g) ?? [])]).toEqual([
       0,
-      `note: 3 objects are being deleted, held by the finalizers a.example/guard, a.example/unwire; the first (${first}) since 2020-01-02 03:04:05 UTC`,
+      `note: 3 objects are being deleted, the first (${first}) since 2020-01-02 03:04:05 UTC. Of these, 2 have the finalizer a.example/guard and 1 (${first.replace('main', 'later')}) has the finalizer a.example/unwire`,
     ]);
   });
 
@@ -78,7 +78,7 @@ describe.each([
       object('Pod', 'stuck', { ...marked('2020-01-02'), deletionGracePeriodSeconds: 65 }),
     ]);
     expect((await run('get pods -n yard')).stderr).toContain(
-      'note: 1 object (stuck) is being deleted, since 2020-01-02 03:03:00 UTC\n',
+      'note: 1 object (stuck) is being deleted, since 2020-01-02 03:03:00 UTC. It is past its grace period, and has no finalizer\n',
     );
     const { code, stderr } = await run('get pods leaving -n yard');
     expect([code, stderr.includes('being deleted')]).toEqual([0, false]);
@@ -94,9 +94,67 @@ describe.each([
       object('Namespace', 'yard', marked('2020-01-02'), { status: { conditions } }),
     ]);
     expect((await run('get /registry/ -n yard')).stderr).toContain(
-      `note: the namespace yard is Terminating, since 2020-01-02 03:04:05 UTC. NamespaceDeletionDiscoveryFailure: ${long} is stale\n`,
+      `note: the namespace yard is Terminating, since 2020-01-02 03:04:05 UTC. It has the condition NamespaceDeletionDiscoveryFailure: "${long} is stale."\n`,
     );
     expect((await run('get cm -n yard')).stderr).not.toContain('Terminating');
+  });
+
+  it("does not say of a Pod that it has its claim's finalizer", async () => {
+    const run = await start([
+      object('Namespace', 'yard'),
+      object('Pod', 'db-0', marked('2020-01-02')),
+      object('Pod', 'leaving', marked('2999-01-02')),
+      object('PersistentVolumeClaim', 'data', marked('2020-01-03', 'kubernetes.io/pvc-protection')),
+    ]);
+    expect((await run('get /registry/ -n yard')).stderr).toContain(
+      'note: 2 objects are being deleted, the first (db-0) since 2020-01-02 03:04:05 UTC. Of these, 1 (data) has the finalizer kubernetes.io/pvc-protection and 1 Pod is past its grace period without a finalizer\n',
+    );
+  });
+
+  it('counts the Pods without a finalizer apart from those with one', async () => {
+    const run = await start([
+      object('Pod', 'a', marked('2020-01-02')),
+      object('Pod', 'b', marked('2020-01-02')),
+      object('Pod', 'c', marked('2020-01-02', 'a.example/guard', 'a.example/guard')),
+    ]);
+    expect((await run('get pods -n yard')).stderr).toContain(
+      '1 (c) has the finalizer a.example/guard and 2 Pods are past their grace period without a finalizer\n',
+    );
+  });
+
+  it.each(['get', 'usage'])('%s names the commonest finalizer first', async (command) => {
+    const rare = ['a', 'b', 'c', 'd'].map((it) =>
+      object('ConfigMap', it, marked('2020-01-02', it)),
+    );
+    const common = ['x', 'y'].map((it) => object('ConfigMap', it, marked('2020-01-02', 'common')));
+    const { stdout, stderr } = await (await start([...rare, ...common]))(`${command} cm -n yard`);
+    expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(
+      /Of these, 2 have the finalizer common, 1 (\(a\) )?has the finalizer a, 1 (\(b\) )?has the finalizer b, and some have other finalizers/,
+    );
+  });
+
+  it('counts Terminating namespaces by their true conditions, and never names kubernetes', async () => {
+    const terminating = (name: string, types: string[], ...finalizers: string[]) => {
+      const conditions = types.map((type) => ({ type, status: 'True', message: `about ${name}` }));
+      const body = { spec: { finalizers: ['kubernetes'] }, status: { conditions } };
+      return object('Namespace', name, marked('2020-01-02', ...finalizers), body);
+    };
+    const run = await start([
+      terminating('a', ['NamespaceContentRemaining']),
+      terminating('b', ['NamespaceDeletionDiscoveryFailure']),
+      terminating('c', ['NamespaceDeletionDiscoveryFailure']),
+      terminating('d', [], 'a.example/tenant'),
+      object('Namespace', 'healthy', { finalizers: ['a.example/idle'] }),
+    ]);
+    expect((await run('get ns')).stderr).toContain(
+      'note: 4 objects are being deleted, the first (a) since 2020-01-02 03:04:05 UTC. Of these, 1 (d) has the finalizer a.example/tenant. 2 namespaces have the condition NamespaceDeletionDiscoveryFailure, such as b: "about b". The namespace a has the condition NamespaceContentRemaining: "about a"\n',
+    );
+    expect((await run('get /registry/ -n d')).stderr).toContain(
+      'the namespace d is Terminating, since 2020-01-02 03:04:05 UTC. It has the finalizer a.example/tenant\n',
+    );
+    expect((await run('usage ns')).stdout.replaceAll(/\s+/g, ' ')).toContain(
+      '4 of the 5 namespaces are being deleted. Of these, 1 has the finalizer a.example/tenant. "kubectl describe namespace NAME" shows',
+    );
   });
 
   it('says that a namespace no longer exists only if it has objects', async () => {
@@ -112,19 +170,39 @@ it('says nothing of a Namespace that the user may not read', async () => {
   expect([code, stderr.includes('the namespace')]).toEqual([0, false]);
 });
 
+it.each([
+  [{}, true],
+  [{ status: { phase: 'Terminating' } }, false],
+])('says how to see the conditions if a Namespace comes without status: %j', async (body, says) => {
+  const run = await onContext([object('Namespace', 'yard', marked('2020-01-02'), body)]);
+  expect((await run('get ns')).stderr.includes('"kubectl describe namespace NAME"')).toBe(says);
+});
+
+it.each([429, 500])('asks once for a Namespace that gets %i, and says so', async (status) => {
+  const cluster = await startFakeCluster([object('ConfigMap', 'a')], { namespaces: status });
+  const { code, stderr } = await on(`--kubeconfig=${cluster.kubeconfig}`)('get /registry/ -n yard');
+  expect([code, stderr]).toEqual([
+    0,
+    expect.stringContaining('note: could not check whether the namespace yard is Terminating: '),
+  ]);
+  const sent = cluster.requests.filter(({ url }) => url?.startsWith('/api'));
+  expect(sent.filter(({ url }) => url?.endsWith('/namespaces/yard'))).toHaveLength(1);
+  expect(stderr).toContain(`${sent.length} requests to the API server`);
+});
+
 it('says nothing of the namespace in an etcd that has no Namespaces', async () => {
   const run = await onEtcd([object('Event', 'a')]);
   expect((await run('get /registry/ -n yard')).stderr).not.toContain('the namespace');
 });
 
-it("names the finalizers in a Namespace's spec, and in no other kind's", async () => {
-  const spec = { finalizers: ['kubernetes'] };
+it("names the finalizers in a Namespace's spec, but not kubernetes, and not in another kind's", async () => {
+  const spec = { finalizers: ['kubernetes', 'a.example/origin'] };
   const both = ['Namespace', 'Pod'].map((kind) =>
     object(kind, 'a', marked('2020-01-02'), { spec }),
   );
   const run = await onEtcd(both);
-  expect((await run('get ns')).stderr).toContain('held by the finalizer kubernetes');
-  expect((await run('get pods -A')).stderr).toMatch(/being deleted, since [^,]*$/m);
+  expect((await run('get ns')).stderr).toContain('It has the finalizer a.example/origin.');
+  expect((await run('get pods -A')).stderr).toContain('and has no finalizer');
 });
 
 it('finds the mark in protobuf that is printed without decoding, but not with --keys-only', async () => {
@@ -139,7 +217,7 @@ it('finds the mark in protobuf that is printed without decoding, but not with --
     '/registry/configmaps/yard/b': configMap('b', mark, text(14, 'a.example/guard')),
   });
   expect((await run('get cm -n yard -o json')).stderr).toContain(
-    '1 object (b) is being deleted, since 1970-01-02 00:00:00 UTC, held by the finalizer a.example/guard',
+    '1 object (b) is being deleted, since 1970-01-02 00:00:00 UTC. It has the finalizer a.example/guard',
   );
   expect((await run('get /registry/configmaps/ --keys-only')).stderr).not.toContain('deleted');
 });

@@ -122,7 +122,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
       object('Secret', 'held', heldBy('a.example/guard')),
     ]);
     expect(await usage.text('usage secrets')).toContain(
-      '6 of the 9 secrets have no ownerReferences. 1 of the 9 secrets is being deleted, held by the finalizer a.example/guard.',
+      '6 of the 9 secrets have no ownerReferences. 1 of the 9 secrets is being deleted. It has the finalizer a.example/guard.',
     );
     expect((await usage.json('usage secrets')).resources[0]?.contents).toMatchObject({
       exact: true,
@@ -265,7 +265,7 @@ describe('on etcd', () => {
     ]);
     const { sentences } = (await usage.json(line)).verdict;
     expect(sentences.filter((each) => /CRD|being deleted/.test(each))).toEqual([
-      '2 of the 2 barges.acme.example are being deleted, held by the finalizers acme.example/moor, acme.example/unload.',
+      '2 of the 2 barges.acme.example are being deleted.',
       'There is no CRD here for crates.acme.example.',
     ]);
   });
@@ -290,8 +290,8 @@ describe('on etcd', () => {
       custom(name, heldBy('a.example/b')),
     );
     const printed = await (await onEtcdWith(held)).text('usage');
-    expect(printed.match(/are being deleted/g)).toHaveLength(3);
-    expect(printed).toContain('Finalizers hold objects of 2 more resources.');
+    expect(printed.match(/Of these/g)).toHaveLength(3);
+    expect(printed).toContain('Objects of 2 more resources are being deleted.');
   });
 
   it("anonymizes owners' kinds, annotations and finalizers", async () => {
@@ -311,6 +311,6 @@ describe('on etcd', () => {
     }
     const hidden = await usage.text('overview --anonymize -o json');
     expect(hidden).not.toMatch(/acme/i);
-    expect(hidden).toMatch(/metadata\.annotations\.field-1 .* finalizers-1/);
+    expect(hidden).toMatch(/metadata\.annotations\.field-1 .* has the finalizer object-\d/);
   });
 });

@@ -39,7 +39,22 @@ describe('an object that is still being deleted', () => {
       }
     }
 
-    expect((await run('recover cm')).summary).toContain('get /registry/ --contains=UID');
+    expect((await run('recover cm')).summary).toMatch(
+      /This command reads every object in etcd, .* get \/registry\/ --contains=UID/,
+    );
+  });
+
+  it('says of each object what happens to the objects that it owns', async () => {
+    const { put, run } = await start();
+    const finalizers = { back: 'a.example/guard', fore: 'foregroundDeletion', kept: 'orphan' };
+    for (const [name, finalizer] of Object.entries(finalizers)) {
+      put('ConfigMap', name);
+      put('ConfigMap', name, marked(finalizer));
+    }
+
+    expect((await run('recover cm -n shop')).summary).toContain(
+      '1 (kept) has the finalizer orphan. Kubernetes is already deleting the objects owned by configmap/fore. When the deletion of configmap/back ends, Kubernetes also deletes',
+    );
   });
 
   it.each(['cm main', 'cm main --revision=3', 'cm'])('opens recover %s', async (words) => {
@@ -50,7 +65,7 @@ describe('an object that is still being deleted', () => {
     const { code, summary } = await run(`recover ${words} -n shop`);
     expect(code).toBe(0);
     expect(summary).toMatch(
-      /^At revision 5, configmap\/main still existed, held by the finalizer a.example\/guard\. .* unless those ownerReferences are removed first\..* 3\. Wait until/,
+      /^At revision 5, configmap\/main was still being deleted\. It has the finalizer a.example\/guard\. .* unless their ownerReferences are removed first\..* 3\. Wait until/,
     );
     const [, search = ''] = /etcd-list (get .*?) --endpoints/.exec(summary) ?? [];
     expect(search).toBe('get /registry/ -n shop --contains=uid-main');
@@ -58,8 +73,12 @@ describe('an object that is still being deleted', () => {
   });
 
   it.each([
-    [['orphan', 'a.example/guard'], /held by the finalizers orphan, a.example\/guard\. Printed/],
-    [[], /still existed, being deleted\. When a deletion ends/],
+    [['orphan', 'a.example/guard'], /It has the finalizers orphan, a.example\/guard\. Printed/],
+    [[], /still being deleted\. When the deletion of configmap\/main ends/],
+    [
+      ['foregroundDeletion'],
+      /foregroundDeletion\. Kubernetes is already deleting the objects owned by configmap\/main\. This command lists/,
+    ],
   ])('with the finalizers %j', async (finalizers, text) => {
     const { put, run } = await start();
     put('ConfigMap', 'main');
@@ -73,7 +92,7 @@ describe('an object that is still being deleted', () => {
     put('ConfigMap', 'main', marked('a.example/guard'));
     remove('configmaps/shop/main');
     put('ConfigMap', 'idle', { finalizers: ['a.example/guard'] });
-    expect((await run('recover cm -n shop')).summary).not.toContain('still existed');
+    expect((await run('recover cm -n shop')).summary).not.toContain('still being deleted');
     put('ConfigMap', 'main', marked('a.example/guard'));
     const { summary } = await run(`recover cm main -n shop --revision=${revision}`);
     expect(summary).toMatch(/^Printed 1 of 1/);

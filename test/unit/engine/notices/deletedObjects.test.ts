@@ -17,8 +17,16 @@ function describeEmptyList(
 const timeout = new EtcdError({ code: 'deadline', endpoint: 'etcd', message: 'no answer' });
 const failing = { etcd: { root: '/registry', reader: { range: () => Promise.reject(timeout) } } };
 
-it('has no note on the namespace if etcd fails to read it, or the source cannot', async () => {
-  expect(await describeEmptyList('/registry/', failing)).toEqual([]);
+it('says that etcd failed to read the Namespace', async () => {
+  expect(await describeEmptyList('/registry/', failing)).toEqual([
+    'could not check whether the namespace yard is Terminating: no answer',
+  ]);
+});
+
+it('has no note on the namespace if etcd denies the read, or the source cannot read it', async () => {
+  const denied = new EtcdError({ code: 'permissionDenied', endpoint: 'etcd', message: 'denied' });
+  const etcd = { root: '/registry', reader: { range: () => Promise.reject(denied) } };
+  expect(await describeEmptyList('/registry/', { etcd })).toEqual([]);
   expect(await describeEmptyList('/registry/', {})).toEqual([]);
 });
 

@@ -24,7 +24,7 @@ it('marks the rows that are being deleted, and notes them on their own page', as
   const second = await listOnAnySource(client, asked, { more: { run: first } });
   await listOnAnySource(client, asked, { more: { run: second } });
   const rest =
-    'is being deleted, since 2020-01-02 03:04:05 UTC, held by the finalizer a.example/guard.';
+    'is being deleted, since 2020-01-02 03:04:05 UTC. It has the finalizer a.example/guard.';
   expect(client.events.flatMap(({ body }) => (body.kind === 'notice' ? body.text : []))).toEqual([
     `1 object (run-1) ${rest}`,
     `Further down, 1 object (run-5) ${rest}`,

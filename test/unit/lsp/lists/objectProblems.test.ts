@@ -76,7 +76,7 @@ it('names finalizers only while they hold a deleted object', () => {
   expect(lines({ metadata, spec })).toEqual([]);
   expect(lines({ metadata: { deletionTimestamp } })).toEqual([]);
   expect(lines({ kind: 'Namespace', metadata: { ...metadata, deletionTimestamp }, spec })).toEqual([
-    'Held by finalizers | example.com/drain, kubernetes',
+    'This object is being deleted. It has the finalizer example.com/drain. | ',
   ]);
 });
 

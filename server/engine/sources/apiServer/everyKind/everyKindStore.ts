@@ -6,11 +6,15 @@ import type { Page } from '#engine/lists/run';
 import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
 import type { ListHooks, ListItem, ListOptions } from '#engine/store/interfaces';
 import type { KindsGap, KindsSearched } from '#protocol/queries/kindsSearched';
-import type { NamespaceRead, OpenOptions } from '../../source';
+import { NAMESPACE_READ_MS, type NamespaceRead, type OpenOptions } from '../../source';
 import { EMPTY_PAGE } from '../apiServerStore';
-import { AllNamespacesError, lacksPermission, UntriedKindsError } from '../client/errors';
+import {
+  AllNamespacesError,
+  ClusterError,
+  lacksPermission,
+  UntriedKindsError,
+} from '../client/errors';
 import type { GetPath } from '../client/kubectl';
-import { ignoreReadFailure } from '../discovery';
 import { EVERYDAY_RESOURCES } from '../refusals';
 import { readNamespace } from '../smallReads';
 import { findKinds } from './findKinds';
@@ -33,13 +37,14 @@ export interface KindsServer {
 /** Serves one list, as one page without a token. Its rows have the order of their keys in etcd. */
 export class EveryKindStore implements PageStore<StoredValue> {
   readonly reader: KindReader;
+  /** Known once the list has ended. */
+  namespace: NamespaceRead;
   private readonly ended = new AbortController();
   private readonly maxRows: number;
   private readonly progress = { done: 0, total: 0 };
   private startedAt = 0;
   /** May exceed `maxRows`, which then shows that the list is cut off. */
   private matches = 0;
-  private namespace: Promise<NamespaceRead> | undefined;
 
   constructor(
     private readonly server: KindsServer,
@@ -72,12 +77,6 @@ export class EveryKindStore implements PageStore<StoredValue> {
     }
   }
 
-  /** Reads the list's Namespace, at most once. */
-  readNamespace(get = this.server.get): Promise<NamespaceRead> {
-    this.namespace ??= readNamespace(get, this.list.request.namespace).catch(ignoreReadFailure);
-    return this.namespace;
-  }
-
   private async search(hooks: ListHooks<StoredValue>): Promise<KindsSearched> {
     const { reader, progress } = this;
     const { namespace, contains } = this.list.request;
@@ -102,10 +101,11 @@ export class EveryKindStore implements PageStore<StoredValue> {
 
     // A server that kept failing gets no further request.
     const hasGivenUp = gaps.all.some(({ why }) => why === 'notTried');
-    if (hasGivenUp) this.namespace ??= Promise.resolve(undefined);
+    const isEmpty = this.matches === 0;
+    const needsNamespace = namespace !== '' && (isEmpty || this.wanted.readsNamespace === true);
+    if (needsNamespace && !hasGivenUp) this.namespace = await this.readNamespace();
 
-    const mayBeTypo = this.matches === 0 && namespace !== '';
-    const isMissing = mayBeTypo && (await this.readNamespace(reader.get)) === 'missing';
+    const isMissing = isEmpty && this.namespace === 'missing';
     return {
       searched,
       gaps: gaps.all,
@@ -113,6 +113,22 @@ export class EveryKindStore implements PageStore<StoredValue> {
       ...(contains && !reader.isWhole({ name: 'secrets' }) && { secretsAsMetadata: true }),
       ...(isMissing && { missingNamespace: namespace }),
     };
+  }
+
+  /** Asks once, and briefly. Returns the server's error, which must not fail a list that is complete. */
+  private async readNamespace(): Promise<NamespaceRead> {
+    // One small object is not worth a question about the size of the read.
+    this.reader.beforeRequest = undefined;
+
+    const timeout = !this.server.hasUsersTimeout && { silenceMs: NAMESPACE_READ_MS };
+    const get: GetPath = (path) => this.reader.get(path, { noRetries: true, ...timeout });
+    try {
+      return await readNamespace(get, this.list.request.namespace);
+    } catch (error) {
+      if (error instanceof ClusterError) return error;
+
+      throw error;
+    }
   }
 
   /** As `usage` does, sends no further list unasked if the role allows none of the everyday kinds. */
