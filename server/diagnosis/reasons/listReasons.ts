@@ -285,14 +285,15 @@ export const LIST_REASONS: readonly Reason[] = [
     line: /Some resources are remaining: ([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d/,
     title: (name) => `a namespace that is being deleted still has ${name || 'objects'}`,
     meaning: 'It stays Terminating until all its objects are gone.',
-    advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and says what holds them.',
+    advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and names their finalizers.',
   },
   {
     id: 'namespace-has-finalizers',
     fault: 'unknown',
     line: /namespace has finalizers remaining: ([\w./-]{1,317}) in \d/,
     title: (name) =>
-      `${name ? `the finalizer ${name}` : 'a finalizer'} holds objects in a Terminating namespace`,
+      `objects in a Terminating namespace still have ${name ? `the finalizer ${name}` : 'a finalizer'}`,
+    details: [[/ resource instances, \S+ in \d/, 'and other finalizers']],
     meaning: 'The controller of a finalizer removes it once it has cleaned up after the object.',
     advice:
       'Check that controller and its log. "etcd-list get /registry/ -n NAMESPACE" lists the objects.',

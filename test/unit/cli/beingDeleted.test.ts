@@ -298,5 +298,33 @@ it('explain names the finalizer in the condition of a Terminating namespace', as
   const message =
     'Some content in the namespace has finalizers remaining: a.example/guard in 2 resource instances';
   const { stdout } = await runCommand(['explain', message]);
-  expect(stdout).toContain('The finalizer a.example/guard holds objects in a Terminating');
+  expect(stdout).toContain('namespace still have the finalizer a.example/guard.');
+});
+
+it('explain says that a condition has more finalizers than the one that it names', async () => {
+  const message =
+    'Some content in the namespace has finalizers remaining: a.example/guard in 1 resource instances, b.example/many in 300 resource instances';
+  const { stdout } = await runCommand(['explain', message]);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('a.example/guard (and other finalizers)');
+});
+
+it('explain finds each wrapped message of a Namespace in YAML', async () => {
+  const input = `status:
+  conditions:
+  - lastTransitionTime: "2020-01-02T03:04:05Z"
+    message: 'Discovery failed for some groups, 1 failing: unable to retrieve the
+      complete list of server APIs: b.example/v1: stale GroupVersion discovery'
+    status: "True"
+  - lastTransitionTime: "2020-01-02T03:04:05Z"
+    message: 'Some resources are remaining: configmaps. has 1 resource instances'
+    status: "True"
+  - lastTransitionTime: "2020-01-02T03:04:05Z"
+    message: 'Some content in the namespace has finalizers remaining: a.example/guard
+      in 1 resource instances'
+    status: "True"
+`;
+  const { stdout } = await runCommand(['explain', '-'], { input });
+  for (const text of ['discovery of b.example', 'still has configmaps', 'a.example/guard']) {
+    expect(stdout).toContain(text);
+  }
 });
