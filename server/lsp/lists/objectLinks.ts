@@ -1,6 +1,7 @@
-/** Works out the queries that an object leads to: its Pods, claims, Events and owner. */
+/** Works out the queries that an object leads to: its Pods, claims, contents, Events and owner. */
 import { qualifiedName } from '#common/cluster/groupResource';
 import { cellText } from '#common/text/escape';
+import { EVERY_KIND } from '#common/text/keyPrefix';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
 import { BUILT_IN } from '#engine/kube/resources/resources';
 import { escapeFieldValue } from '#engine/kube/selectors/index';
@@ -38,7 +39,8 @@ export function leadsToPods(group: string, kind: string): boolean {
   );
 }
 
-export function objectLinks(object: JsonObject): ObjectLinks {
+/** `allKinds` is the prefix that lists every kind of the source. */
+export function objectLinks(object: JsonObject, allKinds = EVERY_KIND): ObjectLinks {
   const self = {
     ...readReference(valueAt(object, 'metadata')),
     apiVersion: textAt(object, 'apiVersion'),
@@ -57,10 +59,12 @@ export function objectLinks(object: JsonObject): ObjectLinks {
   // If a quota or a webhook refuses a Deployment's Pods, only its ReplicaSet has the Event.
   const hasReplicaSets = self.kind === 'Deployment' && pods && 'query' in pods;
   const claims = claimsLink(object, self, pods);
+  const isNamespace = self.apiVersion === 'v1' && self.kind === 'Namespace';
   return {
     ...(pods && { pods }),
     ...(claims && { claims }),
     ...(hasReplicaSets && { replicaSets: linkTo({ ...pods.query, resource: 'replicasets.apps' }) }),
+    ...(isNamespace && { contents: linkTo({ resource: allKinds, namespace: self.name }) }),
     events: eventsLink(self),
     owner: ownerLink(object, self),
   };

@@ -1,5 +1,5 @@
 /** Opens a stored object as a document, and says if it has changed since it was listed. */
-import { rootBytes } from '#engine/kube/resources/resources';
+import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
 import { toHex, utf8Strict, startsWithBytes } from '#common/cluster/bytes';
 import { cellText } from '#common/text/escape';
 import { thousands } from '#common/text/numbers';
@@ -184,8 +184,11 @@ function renderObject(
     const { value, warning, damage } = toPrintable(object, options);
     const masked = (isSecret(object) || isMasked(object, key)) && !params.reveal;
 
+    const { etcd } = connection.source;
+    const allKinds = etcd && normalizeRoot(etcd.root);
+
     // A part of a selector would select too many Pods.
-    const links = damage === undefined && { links: objectLinks(value) };
+    const links = damage === undefined && { links: objectLinks(value, allKinds) };
     if (params.summaryOnly) {
       return { title, text: '', warning: '', masked, ...links, problems: objectProblems(value) };
     }

@@ -152,3 +152,13 @@ it('leads from a StatefulSet to the claims of its templates', () => {
   expect(claims({ selector: { matchExpressions }, volumeClaimTemplates })).toMatch(/does not fit/);
   expect(claims({ selector }, 'Deployment')).toBeUndefined();
 });
+
+it('links only a Namespace to all its kinds, below the storage root', () => {
+  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'a' } };
+  expect(objectLinks(namespace, '/kubernetes.io/').contents).toMatchObject({
+    query: { resource: '/kubernetes.io/', namespace: 'a' },
+  });
+  expect(objectLinks(namespace).contents).toMatchObject({ query: { resource: '/registry/' } });
+  expect(link('contents', 'a.example/v1 Namespace', {})).toBeUndefined();
+  expect(link('contents', 'v1 Pod', {})).toBeUndefined();
+});

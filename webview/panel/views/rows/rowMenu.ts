@@ -85,6 +85,8 @@ function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
     return ['pods', 'replicaSets', 'events', 'owner'];
   }
 
+  if (kind === 'Namespace' && group === '') return ['contents', 'events', 'owner'];
+
   if (kind === 'StatefulSet' && group === 'apps') return ['pods', 'claims', 'events', 'owner'];
 
   // In a list of several kinds, any object may select Pods, unless its row says otherwise.
