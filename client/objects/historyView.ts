@@ -3,6 +3,7 @@ import { CancellationTokenSource, commands as vscodeCommands, EventEmitter } fro
 import { ThemeIcon, TreeItem, TreeItemCollapsibleState, window } from 'vscode';
 import type { TreeDataProvider, TreeView } from 'vscode';
 import { cellText, plainText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import { sameSource } from '#protocol/connections/sources';
 import {
@@ -34,6 +35,7 @@ import { confirmed } from '../common/notices';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
+import { KeptDeletions } from './keptDeletions';
 import type { ObjectDocuments } from './objectDocuments';
 
 interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' | 'iconPath'> {
@@ -61,6 +63,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
   private rows: HistoryRow[] = [];
   /** What the rows show, while the connection that read them is open. */
   private subject: WithHandle<HistorySubject> | undefined;
+  private readonly kept = new KeptDeletions();
   private reading: CancellationTokenSource | undefined;
 
   constructor(
@@ -161,7 +164,8 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     }
 
     const subject = { ...params.subject, handle };
-    const rows = foldedRows(history, (change) => ({
+    const { current, compacted } = this.kept.update(subject, history);
+    const rows = foldedRows(current, (change) => ({
       ...changeItem(change, subject),
       ...(history.hasKubernetes && deletedObject(change, subject)),
       open: () => this.objects.showChange(change, subject),
@@ -169,15 +173,25 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
 
     // Folded revisions may have used up the limit. A confirmed replay is too costly to repeat.
     const mayReadOn = history.hasMore && params.limit < MAX_SHOWN_CHANGES && !params.confirmed;
-    if (mayReadOn && rows.length < history.changes.length) {
+    if (mayReadOn && rows.length < current.length) {
       return this.read({ ...params, limit: MAX_SHOWN_CHANGES }, cluster);
     }
 
-    this.rows = [...rows, lastRow(history, params, (next) => this.read(next, cluster))];
+    const keptRows = compacted.map((change) => ({
+      ...changeItem(change, subject, true),
+      open: () => this.objects.showChange(change, subject),
+    }));
+    this.rows = [
+      ...rows,
+      ...keptRows,
+      lastRow(history, params, (next) => this.read(next, cluster)),
+    ];
     this.subject = subject;
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
     const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(handle.name)}`;
-    const notes = [`${heading(history, subject)} ${place}`, ...historyNotes(history)];
+    const shown = { ...history, changes: [...current, ...compacted] };
+    const notes = [`${heading(shown, subject)} ${place}`, ...historyNotes(history)];
+    if (compacted.length > 0) notes.push(keptText(compacted.length));
     const partial = isUnread(history) ? undefined : partialSearchText(history);
     if (partial !== undefined) notes.unshift(partial);
     if (damage !== undefined) notes.unshift(damage);
@@ -190,6 +204,9 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     await vscodeCommands.executeCommand(`${views.history}.focus`);
   }
 }
+
+const keptText = (rows: number): string =>
+  `kept ${counted(rows, 'row')} of an earlier search, marked "compacted": etcd has dropped that state, so recovery needs a snapshot`;
 
 /** Whether no revision was searched at all. */
 const isUnread = ({ unsearched, latestRevision }: History): boolean =>
@@ -214,9 +231,12 @@ const changesOnlyStatus = ({ fields = [] }: Change): boolean =>
  * The rows of an object's history. Folds neighbours that change only `status`: controllers write many
  * of them after each edit.
  */
-function foldedRows(history: History, toRow: (change: Change) => HistoryRow): HistoryRow[] {
+function foldedRows(
+  changes: readonly Change[],
+  toRow: (change: Change) => HistoryRow,
+): HistoryRow[] {
   const groups: Change[][] = [];
-  for (const change of history.changes) {
+  for (const change of changes) {
     const last = groups.at(-1);
     if (last?.every(changesOnlyStatus) && changesOnlyStatus(change)) last.push(change);
     else groups.push([change]);
@@ -235,21 +255,25 @@ function foldedRows(history: History, toRow: (change: Change) => HistoryRow): Hi
   });
 }
 
-function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
-  const { revision, type, writer, time, name, existsAgain } = change;
+function changeItem(change: Change, { key }: HistorySubject, isCompacted = false): HistoryRow {
+  const { revision, type, writer, time, name } = change;
+
+  // Whether a compacted object exists again was not read this time.
+  const existsAgain = change.existsAgain && !isCompacted;
   const event = `Revision ${revision} ${type}`;
 
   // The side bar cuts a row at its end, so a list of deleted objects begins with their names.
   const isOfOneKey = key !== undefined;
   const label = isOfOneKey ? `${event} ${fieldsText(change)}`.trim() : cellText(name || change.key);
   const place = isOfOneKey ? [] : [change.key, `${type} at revision ${revision}`];
-  const facts = [existsAgain && 'exists again', ...place, writer ?? writerText(change), time];
+  const marks = [isCompacted && 'compacted', existsAgain && 'exists again'];
+  const facts = [...marks, ...place, writer ?? writerText(change), time];
   const description = cellText(facts.filter(Boolean).join(' · '));
   return {
     label,
     description,
     tooltip: `${label} ${description}`,
-    iconPath: new ThemeIcon(change.existsAgain ? 'check' : ICONS[type]),
+    iconPath: new ThemeIcon(existsAgain ? 'check' : ICONS[type]),
   };
 }
 

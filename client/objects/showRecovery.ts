@@ -9,8 +9,6 @@ import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { ObjectDocuments } from './objectDocuments';
 
-const MADE_AGAIN = 'This namespace was made again, so these manifests are those of the new one.';
-
 const SECRET_CHOICES = [
   { label: 'Leave Secrets out', detail: 'The recovery will be incomplete', isShown: false },
   {
@@ -64,11 +62,11 @@ async function openRecovery(
   const document = await workspace.openTextDocument({ language: 'yaml', content: result.text });
   await window.showTextDocument(document);
 
-  const { earlierRevision: revision } = result;
-  if (revision === undefined) return;
+  if (result.earlier === undefined) return;
 
+  const { revision, reason } = result.earlier;
   const button = `Show revision ${revision}`;
-  if ((await showWarning(MADE_AGAIN, button)) === button) {
+  if ((await showWarning(reason, button)) === button) {
     await openRecovery(lsp, { ...params, subject: { ...params.subject, revision } });
   }
 }

@@ -7,7 +7,7 @@ import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import { mayReplay } from '#protocol/reports/history';
 import type { RecoveryDocument, RecoverySubject } from '#protocol/messages/historyParams';
 import { accountLines, detailLines } from '#recover/account';
-import { earlierNamespaceRevision } from '#recover/account/opening';
+import { findEarlierState } from '#recover/account/opening';
 import type { RecoveryQuery } from '#recover/found';
 import { recover } from '#recover/recover';
 import { NoHistoryError } from '#engine/sources/history/errors';
@@ -17,8 +17,10 @@ import type { OpenConnection } from '../connections/openConnection';
 import { badRequest } from '../failures';
 import { parseKey } from './openObject';
 
-const COMPACTED =
-  'etcd has compacted that state. If the object is deleted and its row is still under "Show deleted objects", open that row and save its text before you refresh: it may be the last copy. A snapshot from before the deletion has the whole object. To keep the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
+const SAVE_ROW =
+  'If the object is deleted and its row is still under "Show deleted objects", open that row and save its text: it may be the last copy.';
+const USE_SNAPSHOT =
+  'A snapshot from before the deletion has the whole object. To keep the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
 const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
 
 export async function recoveryDocument(
@@ -32,7 +34,8 @@ export async function recoveryDocument(
 
   const query = toQuery(subject, source.etcd.root);
   const recovery = await recover(source, query, options).catch((error: unknown) => {
-    throw error instanceof EtcdError && error.code === 'compacted' ? badRequest(COMPACTED) : error;
+    const isCompacted = error instanceof EtcdError && error.code === 'compacted';
+    throw isCompacted ? badRequest(compactedText(query)) : error;
   });
   const { search, plan, yaml } = recovery;
   const flags = [
@@ -66,8 +69,14 @@ export async function recoveryDocument(
     text: `${summary}${comments(notes)}${yaml}${details}`,
     lacksSecrets: plan.missing.some(({ why }) => why === 'secret'),
     toReplay: unsearched && mayReplay(unsearched) ? unsearched.revisions : 0,
-    earlierRevision: earlierNamespaceRevision(recovery),
+    earlier: findEarlierState(recovery),
   };
+}
+
+function compactedText({ resource }: RecoveryQuery): string {
+  // The row of a Secret has only masked values, and revealing them needs the compacted state.
+  const advice = resource === 'secrets' ? [USE_SNAPSHOT] : [SAVE_ROW, USE_SNAPSHOT];
+  return ['etcd has compacted that state.', ...advice].join(' ');
 }
 
 function toQuery(subject: RecoverySubject, root: string): RecoveryQuery {

@@ -43,6 +43,6 @@ export interface RecoveryDocument {
   readonly lacksSecrets: boolean;
   /** The revisions that etcd would replay if the user agreed. 0 if there is nothing to ask. */
   readonly toReplay: number;
-  /** For a namespace that was made again: the revision that the text suggests. */
-  readonly earlierRevision?: number | undefined;
+  /** If the namespace or its objects were made again: the revision that the text suggests, and why. */
+  readonly earlier?: { readonly revision: number; readonly reason: string } | undefined;
 }

@@ -5,7 +5,7 @@ import { tallyDeletions } from '#engine/sources/deletionTally';
 import { deletionSentences } from '#protocol/wording/deletionText';
 import type { HeldObject } from '../found';
 import type { Recovery } from '../recover';
-import { builtInKindOf } from '../verdict';
+import { builtInKindOf, existsAt } from '../verdict';
 import { adviseRevision } from './lacks';
 import { listObjects, utcTime, type AccountOptions } from './wording';
 
@@ -26,10 +26,34 @@ export function notDeletedLines(recovery: Recovery): string[] {
   );
 }
 
-/** For a namespace that was made again: the revision that has most of the earlier one. */
-export function earlierNamespaceRevision({ search }: Recovery): number | undefined {
+/** A revision with the objects that newer ones of the same name have replaced, and a sentence on them. */
+export interface EarlierState {
+  readonly revision: number;
+  readonly reason: string;
+}
+
+/** For a namespace that was made again, or has objects that were: the revision with most of the earlier ones. */
+export function findEarlierState({ search }: Recovery): EarlierState | undefined {
   const earlier = search.deletedEarlier.filter((each) => each.isOfEarlierNamespace);
-  return adviseRevision(earlier.map((each) => ({ ...each, isOfEarlierNamespace: false })));
+  const revision = adviseRevision(earlier.map((it) => ({ ...it, isOfEarlierNamespace: false })));
+  if (revision === undefined) return findReplaced(search);
+
+  const reason = 'This namespace was made again, so these manifests are those of the new one.';
+  return { revision, reason };
+}
+
+function findReplaced({ newest, deletedEarlier }: Recovery['search']): EarlierState | undefined {
+  if (newest === undefined) return undefined;
+
+  // The recovery of a whole namespace leaves out custom resources, whatever the revision.
+  const replaced = deletedEarlier.filter((each) => each.isReplaced && builtInKindOf(each));
+  const revision = adviseRevision(replaced);
+  if (revision === undefined) return undefined;
+
+  const included = replaced.filter((each) => existsAt(each, revision));
+  const names = cellText(listObjects(included, false, false));
+  const reason = `These manifests have the new ${names}, created again after a deletion. Revision ${revision} has the earlier content.`;
+  return { revision, reason };
 }
 
 function namespaceLines({ search }: Recovery): string[] {
@@ -43,9 +67,12 @@ function namespaceLines({ search }: Recovery): string[] {
     oldestRevision > 1
       ? `, and deletions before the compaction at revision ${oldestRevision} cannot be seen`
       : '';
+  const replaced =
+    findReplaced(search)?.reason ??
+    'An object that was made again after the accident has new content, and the old one may need an older backup.';
   return [
     ...wrapped(
-      `The namespace is not deleted here${unseen}. An object that was made again after the accident has new content, and the old one may need an older backup. The newest objects were created at:`,
+      `The namespace is not deleted here${unseen}. ${replaced} The newest objects were created at:`,
     ),
     ...newest.map(
       (each) => `  ${utcTime(each.createdAt)}: ${cellText(listObjects([each], true, false))}`,

@@ -1,4 +1,4 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { HistoryView } from '#client/objects/historyView';
 import { takeHandle } from '#protocol/messages/handle';
 import type { History } from '#protocol/reports/history';
@@ -246,3 +246,71 @@ it.each([
     expect(request).toHaveBeenCalledTimes(reads);
   },
 );
+
+describe('a deletion that etcd has compacted since the last read', () => {
+  const deletion = (name: string, revision: number, more: object = {}) => ({
+    type: 'deleted',
+    key: `/${name}`,
+    keyHex: name,
+    name,
+    revision: String(revision),
+    before: String(revision - 1),
+    ...more,
+  });
+  const [old, recent] = [deletion('old', 9, { existsAgain: true }), deletion('recent', 30)];
+  const pods = { handle: takeHandle(connected), resource: 'pods' };
+
+  async function afterCompaction(later: object) {
+    const request = vi
+      .fn()
+      .mockResolvedValueOnce({ ...history, changes: [recent, old] })
+      .mockResolvedValue({ ...history, oldestRevision: '20', changes: [recent], ...later });
+    const showChange = vi.fn();
+    const view = new HistoryView({ request }, { status: connected }, { showChange });
+    await view.show(pods);
+    const items = () => view.getChildren().map((row) => view.getTreeItem(row));
+    return { view, showChange, items, labels: () => items().map(({ label }) => label) };
+  }
+
+  it('keeps its row through each Refresh, marked and without Recover', async () => {
+    const { view, showChange, items } = await afterCompaction({});
+    for (let times = 0; times < 2; times++) {
+      await view.open(view.getChildren().at(-1));
+      expect(items()).toMatchObject([
+        { label: 'recent', contextValue: 'deleted' },
+        { label: 'old', description: expect.stringMatching(/^compacted · \/old/) as string },
+        { label: 'Refresh' },
+      ]);
+    }
+
+    expect(items()[1]).not.toHaveProperty('contextValue');
+    expect(treeView.message).toContain('Kept 1 row of an earlier search');
+    await view.open(view.getChildren()[1]);
+    expect(showChange).toHaveBeenCalledWith(old, pods);
+  });
+
+  it('is shown once, with its object, if etcd has only the deletion left', async () => {
+    const bare = deletion('old', 9, { before: undefined });
+    const { view, showChange, labels } = await afterCompaction({
+      oldestRevision: '9',
+      changes: [bare],
+    });
+    await view.show(pods);
+    expect(labels()).toEqual(['old', 'Refresh']);
+    expect(treeView.message).toMatch(/^Deleted pods/);
+    await view.open(view.getChildren()[0]);
+    expect(showChange).toHaveBeenCalledWith(old, pods);
+  });
+
+  it.each([
+    { resource: 'secrets' },
+    { namespace: 'shop' },
+    { key: '2f61' },
+    { handle: takeHandle({ ...connected, source: { kind: 'etcd', id: 'other' } }) },
+  ])('leaves with its subject: %j', async (other) => {
+    const { view, items } = await afterCompaction({});
+    await view.show({ ...pods, ...other });
+    expect(items()).toHaveLength(2);
+    expect(treeView.message).not.toContain('Kept');
+  });
+});

@@ -49,7 +49,7 @@ it.each([
   [undefined, [{ namespace: 'shop' }]],
 ])('offers the revision of a namespace that was made again: %s', async (answer, subjects) => {
   window.showWarningMessage.mockResolvedValue(answer);
-  const requests = await run(shop, { earlierRevision: 7 }, {});
+  const requests = await run(shop, { earlier: { revision: 7, reason: 'Made again.' } }, {});
   expect(requests).toMatchObject(subjects.map((subject) => ({ subject })));
   expect(window.showTextDocument.mock.calls).toHaveLength(subjects.length);
 });

@@ -63,15 +63,41 @@ it('suggests the revision of a namespace that was made again, and returns its ob
   const { put, remove, recover } = await start();
   put('ConfigMap', 'old');
   await remove(keyOf('ConfigMap', 'old'));
-  expect((await recover({ namespace: 'shop' })).earlierRevision).toBeUndefined();
+  expect((await recover({ namespace: 'shop' })).earlier).toBeUndefined();
   await remove(NAMESPACE);
   put('Namespace', 'shop');
   put('ConfigMap', 'new');
-  const { earlierRevision: revision = 0, text } = await recover({ namespace: 'shop' });
+  const { earlier: offer, text } = await recover({ namespace: 'shop' });
+  const { revision, reason } = offer!;
+  expect(reason).toContain('This namespace was made again');
   expect(text).toContain(`--revision=${revision} includes configmap/old`);
   const earlier = await recover({ namespace: 'shop', revision });
   expect(manifestsIn(earlier.text)).toMatchObject([{}, { metadata: { name: 'old' } }]);
-  expect(earlier.earlierRevision).toBeUndefined();
+  expect(earlier.earlier).toBeUndefined();
+});
+
+it('names the revision that has the original of a Secret that was created again', async () => {
+  const { etcd, put, remove, recover } = await start();
+  put('Secret', 'login', { data: { password: 'b2xk' } });
+  const revision = Number(etcd.store.revision);
+  await remove(keyOf('Secret', 'login'));
+  put('Secret', 'login', { data: { password: 'bmV3' } });
+  put('ConfigMap', 'gone');
+  await remove(keyOf('ConfigMap', 'gone'));
+
+  const { earlier, text } = await recover({ namespace: 'shop' });
+  const reason = `These manifests have the new secret/login, created again after a deletion. Revision ${revision} has the earlier content.`;
+  expect(earlier).toEqual({ revision, reason });
+  expect(text.replaceAll('\n# ', ' ')).toContain(`is not deleted here. ${reason} The newest`);
+  const original = await recover({ namespace: 'shop', revision }, { showSecrets: true });
+  expect(original.text).toContain('password: b2xk');
+
+  // Only a namespace can be shown at another revision.
+  put('PersistentVolumeClaim', 'data');
+  await remove(keyOf('PersistentVolumeClaim', 'data'));
+  put('PersistentVolumeClaim', 'data');
+  const key = toHex(utf8(keyOf('PersistentVolumeClaim', 'data')));
+  expect((await recover({ key, revision: Number(etcd.store.revision) })).earlier).toBeUndefined();
 });
 
 it('says once what else was deleted', async () => {
@@ -209,8 +235,11 @@ it('refuses a key that is no object, a compacted state, and another connection',
   expect(await sentence(await remove('pods'))).toBe('This key is not a Kubernetes object.');
   put('ConfigMap', 'a');
   const deleted = await remove(keyOf('ConfigMap', 'a'));
+  put('Secret', 'login');
+  const secret = await remove(keyOf('Secret', 'login'));
   const handle = takeHandle(await client.request('etcdList/status', null));
   etcd.store.compact(etcd.store.revision);
+  expect(await sentence(secret)).toMatch(/^etcd has compacted that state. A snapshot from before/);
   expect(await sentence(deleted)).toMatch(/save its text.*snapshot from before.*Retain/);
   await connectTo(client, etcd.endpoint);
   await expect(recover(deleted, { handle })).rejects.toThrow('connection changed');
