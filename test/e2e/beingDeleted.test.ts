@@ -13,6 +13,21 @@ const namespace = JSON.stringify({
   metadata: { name: 'yard' },
 });
 
+const terminating = {
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  metadata: {
+    name: 'dock',
+    deletionTimestamp: '2026-01-02T03:04:05Z',
+    finalizers: ['a.example/tenant'],
+  },
+  spec: { finalizers: ['kubernetes'] },
+  status: {
+    phase: 'Terminating',
+    conditions: [{ type: 'NamespaceContentRemaining', status: 'True', message: 'configmaps' }],
+  },
+};
+
 const CRD = '/registry/apiextensions.k8s.io/customresourcedefinitions/tariffs.a.example';
 const definition = JSON.stringify({
   apiVersion: 'apiextensions.k8s.io/v1',
@@ -112,6 +127,43 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
         .click();
       await pageSays(code, 'results.txt', /1 object \(held\) is being deleted/);
       await code.screenshot('results of a query file');
+    });
+
+    it('leads from a Terminating namespace to what is left in it', async () => {
+      const code = workbench();
+      await etcd.writer.put('/registry/namespaces/dock', JSON.stringify(terminating));
+      await etcd.writer.put(
+        '/registry/configmaps/dock/left',
+        configMap('left', { namespace: 'dock' })[1],
+      );
+      await code.palette('View: Close All Editors');
+      const panel = await ListPanel.open(code);
+      await panel.run({ resource: 'namespaces' });
+      await panel.frame.getByText(/It has the condition NamespaceContentRemaining/).waitFor();
+      await panel.row('dock').click();
+      await panel.frame.getByText('This object is being deleted. It has the finalizer').waitFor();
+      await code.screenshot('Terminating namespace');
+      await panel.follow("Show all kinds, with Secrets' metadata");
+      await panel.row('left').waitFor();
+      await panel.frame.getByText(/The namespace dock is Terminating/).waitFor();
+      await code.screenshot('all kinds of a Terminating namespace');
+    });
+
+    it('keeps the row of a deleted object that etcd has compacted', async () => {
+      const code = workbench();
+      await etcd.writer.put(...configMap('only-copy'));
+      await etcd.writer.delete(configMap('only-copy')[0]);
+      await code.page
+        .getByRole('tab', { name: /LIST Explorer/ })
+        .first()
+        .click();
+      await rowMenu(code, /^staging/, 'Show deleted objects', treeRow(code, /^only-copy/));
+      await etcd.writer.compact(await etcd.writer.put(...configMap('later')));
+      await treeRow(code, /^Refresh/).click();
+      await treeRow(code, /^only-copy.*compacted/).click();
+      await editorShows(code, 'name: only-copy');
+      await code.screenshot('compacted row');
+      await code.palette('View: Toggle Panel Visibility');
     });
   });
 });
