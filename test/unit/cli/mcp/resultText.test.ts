@@ -112,3 +112,8 @@ it('hides a JSON Web Token in any text', () => {
     answer: 'GET /api?x=(a JSON Web Token, which is a credential)',
   });
 });
+
+it('escapes the characters that reorder text or control a terminal, in names and texts', () => {
+  const result = { 'a\u202e': ['b\u009b2J'] };
+  expect(resultText(result, {})).toBe(String.raw`{"a\u202e":["b\u009b2J"]}`);
+});
