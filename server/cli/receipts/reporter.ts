@@ -31,6 +31,7 @@ export class Reporter {
   constructor(
     private readonly context: Context,
     private readonly form: ReceiptForm | 'brief',
+    /** The size of the fixed pages to compare with. 0 for no comparison. */
     private readonly limit: bigint,
   ) {
     this.showStatus = throttledStatus(context);

@@ -29,7 +29,7 @@ export function planForQuery(query: QueryRequest, token: string, plan: RunPlan):
     showManagedFields: true,
     table: { hasHeaders: true, showLabels: false, showStorage: false, labelColumns: [] },
     serveFrom: { kind: 'etcd' },
-    metricsFile: undefined,
+    metricsFile: plan.metricsFile,
     explain: false,
     serverCounters: plan.serverCounters,
   };

@@ -1,4 +1,5 @@
 /** `get` prints a page of whole objects while etcd builds the next one. */
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
@@ -9,6 +10,7 @@ import { systemClock, type Clock } from '#common/time/clock';
 import { pod, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { etcdRefusals, startFakeEtcd } from '#test/etcd/fakeEtcd';
 import { longDialTimeout } from '#test/processes/longDialTimeout';
+import { tempFolder } from '#test/tempFolder';
 import { waitFor } from '#test/waitFor';
 import { keptContext } from './support';
 
@@ -129,6 +131,11 @@ describe('the next LIST', () => {
     expect(await pagesBehindSlowRows(flags)).toBe(1);
   });
 
+  it('waits for the rows if the times of requests go to a file', async () => {
+    const file = join(tempFolder({}), 'metrics.prom');
+    expect(await pagesBehindSlowRows(`-o json --metrics=${file}`)).toBe(1);
+  });
+
   it('waits for the rows on a terminal', async () => {
     expect(await pagesBehindSlowRows('-o json', true)).toBe(1);
   });
@@ -161,6 +168,7 @@ describe('a list that ends early', () => {
     expect([code, printed, starts.length]).toEqual([1, ['p1', 'p2'], 3]);
     expect(notes).toContain('the disk is full');
     expect(notes).toContain('3 requests');
+    expect(notes).toContain('to resume, which may print some rows again:');
     expect(resumesAt(notes)).toBe('p2\0');
   });
 
@@ -172,6 +180,7 @@ describe('a list that ends early', () => {
     };
     const { code, printed, starts, notes } = await get('-o json', { onRow });
     expect([code, printed, starts.length]).toEqual([130, ['p1', 'p2'], 3]);
+    expect(notes).toContain('to resume, which may print some rows again:');
     expect(resumesAt(notes)).toBe('p2\0');
   });
 
@@ -197,6 +206,7 @@ describe('a list that ends early', () => {
     const { code, printed, notes } = await get('-o json', setting);
     expect([code, printed]).toEqual([1, ['p1', 'p2']]);
     expect(notes).toContain('may not read the prefix');
+    expect(notes).toContain('to resume:');
     expect(resumesAt(notes)).toBe('p2\0');
   });
 

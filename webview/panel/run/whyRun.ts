@@ -1,4 +1,5 @@
 /** Explains the cost of a run from its own requests. */
+import { isKeyPrefix } from '#common/text/keyPrefix';
 import { rateText } from '#common/text/figures';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
@@ -46,6 +47,11 @@ export function requestsWithFixedPages(run: Run): string {
   const { total } = run;
   const hasFailed = run.phase !== 'done' || listReads(run).some(({ error }) => error !== undefined);
   if (!total || isServed(total) || hasFailed) return '';
+
+  // One namespace in all resources takes a request for each resource, whatever the size of a page.
+  const { resource, namespace } = run.query;
+  if (isKeyPrefix(resource) && namespace !== '') return '';
+
   return fixedPagesRequests(total, hasSeveralLists(run, total));
 }
 

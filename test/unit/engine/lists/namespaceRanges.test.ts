@@ -158,6 +158,17 @@ it.each([
   expect(stdout.includes('upper bound')).toBe(isBound);
 });
 
+it.each([
+  ['/registry/ -n shop', false],
+  ['/registry/ -A', true],
+])('get %s compares with fixed pages and an estimate: %s', async (words, compares) => {
+  const { live } = await open(IN_SHOP);
+  const { stderr } = await runCommand(['get', ...words.split(' '), '--verbose', '--explain', live]);
+  expect(stderr.includes('would have needed')).toBe(compares);
+  expect(stderr.includes('no estimate: this list reads one range')).toBe(!compares);
+  expect(stderr).not.toContain('upper bound');
+});
+
 it("continues at the token's revision, and answers 410 once that is compacted", async () => {
   const { options, store, openStore, oneRange, put, remove, compact } = await open(IN_SHOP);
   const { continueToken } = await oneRange.getList(withLimit(options, 3));

@@ -44,6 +44,15 @@ it.each([
 });
 
 it.each([
+  ['/registry/', 'shop', ''],
+  ['/registry/', '', '100 requests'],
+  ['pods', 'shop', '100 requests'],
+])('compares %s in the namespace "%s" with fixed pages: "%s"', (resource, namespace, text) => {
+  const query = { ...defaultQuery, resource, namespace };
+  expect(requestsWithFixedPages({ ...ended({}), query })).toBe(text);
+});
+
+it.each([
   [false, '9901'],
   [true, undefined],
 ])('takes the examined keys for all keys, unless the run went on: %s', (isContinued, keys) => {
