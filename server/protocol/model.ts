@@ -339,6 +339,8 @@ export interface Measure {
   readonly isSizeUnknown?: boolean;
   /** For all of the storage root, whose kinds no sample covers: etcd's size in use. */
   readonly mostBytes?: number;
+  /** The source is the demo or a snapshot. */
+  readonly loadsNoServer?: true;
 }
 
 export const OpenObjectParams = record({

@@ -12,7 +12,7 @@ import { findSplitKeys, type Ranker } from '#engine/samples/samplePlaces';
 import type { SampleShape } from '#engine/samples/sampleRange';
 import { isStoreError } from '#engine/store/errors';
 import { decodeIfValid, encodeContinue } from '#engine/store/tokens/continueToken';
-import { MAX_LIGHT_BYTES, MAX_UNASKED_KEYS } from '#protocol/queries/unlimited';
+import { MAX_LIGHT_BYTES, MAX_LIGHT_OBJECTS } from '#protocol/queries/unlimited';
 import { ClusterError } from './apiServer/client/errors';
 import { sampleSize } from './usage/sampleSize';
 
@@ -56,7 +56,7 @@ export async function roughListSize(list: StoredRange): Promise<ListSize> {
 }
 
 /**
- * Measures a read without a limit, at little cost. A range of up to `MAX_UNASKED_KEYS` keys gets no
+ * Measures a read without a limit, at little cost. A range of up to `MAX_LIGHT_OBJECTS` keys gets no
  * sample, and 0 bytes. `inUse` is the size of all of etcd, or Infinity if unknown.
  */
 export async function unlimitedListSize(
@@ -68,7 +68,7 @@ export async function unlimitedListSize(
     etcd.range(counting, { signal }),
     readSizeInUse(list),
   ]);
-  if (count <= MAX_UNASKED_KEYS) return { keys: Number(count), bytes: 0, inUse };
+  if (count <= MAX_LIGHT_OBJECTS) return { keys: Number(count), bytes: 0, inUse };
 
   return {
     ...(await sizeWithin(inUse, list, { firstPage: 1, maxBytes: MAX_SAMPLE_BYTES })),
@@ -123,12 +123,13 @@ export interface ServedSize extends ListSize {
 
 /**
  * Samples a list without selectors through an API server: its first object, and single ones from
- * other places. Of Secrets, `store` reads only one. Throws what the first request fails with.
+ * other places if it has more than `maxUnsampled`. Throws what the first request fails with.
  */
 export async function servedListSize(
   store: PageStore<StoredValue>,
-  { options, keyPrefix, target }: PreparedList,
+  { options, keyPrefix }: PreparedList,
   continueToken: string,
+  maxUnsampled: number,
 ): Promise<ServedSize> {
   const readFrom = (key: Uint8Array | undefined, limit: number) => {
     const token = key ? encodeContinue(key, keyPrefix, LATEST_REVISION) : '';
@@ -154,8 +155,8 @@ export async function servedListSize(
   };
 
   const first = page.items[0]?.key;
-  const mayBeLarge = keys > MAX_UNASKED_KEYS && keys > sizes.length;
-  if (first && mayBeLarge && target.name !== 'secrets') {
+  const mayBeLarge = keys > maxUnsampled && keys > sizes.length;
+  if (first && mayBeLarge) {
     const range = { first, end: prefixEnd(keyPrefix), total: keys };
     await findSplitKeys({ ...range, ...SERVED_PLACES }, findNext).catch(ignoreRefusedToken);
   }

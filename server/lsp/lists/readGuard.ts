@@ -5,6 +5,7 @@ import { kindNames } from '#engine/lists/targets/kindNames';
 import type { ListTarget } from '#engine/lists/targets/target';
 import { StoreError } from '#engine/store/errors';
 import type { RequestRecord, RequestState } from '#engine/store/interfaces';
+import { loadsServer } from '#protocol/connections/sources';
 import type { ServedPage } from '#protocol/costs/served';
 import type { ConnectionHandle } from '#protocol/messages/handle';
 import type { ListParams } from '#protocol/model';
@@ -33,8 +34,7 @@ export class ReadGuard {
     private readonly confirmRead: ConfirmRead,
     signal: AbortSignal,
   ) {
-    const kind = handle.source?.kind;
-    this.asks = params.asks === true && kind !== 'demo' && kind !== 'snapshot';
+    this.asks = params.asks === true && loadsServer(handle.source);
     this.signal = AbortSignal.any([signal, this.declined.signal]);
   }
 

@@ -94,3 +94,7 @@ export const ConnectSnapshotParams = record({
   skipsDamage: v.exactOptional(flag),
 });
 export type ConnectSnapshotParams = TypeOf<typeof ConnectSnapshotParams>;
+
+/** False for the demo and a snapshot, where a large read needs no question. */
+export const loadsServer = (source: SourceId | null): boolean =>
+  source?.kind !== 'demo' && source?.kind !== 'snapshot';

@@ -7,8 +7,8 @@ import type { ListQuery, Measure } from '../model';
 export const MAX_LIGHT_BYTES = 20e6;
 /** So few objects are a light read even at etcd's limit of 1.5 MB each. */
 export const MAX_LIGHT_OBJECTS = Math.floor(MAX_LIGHT_BYTES / 1.5e6);
-/** The default limit reads this many keys unasked, so a list without a limit may too. */
-export const MAX_UNASKED_KEYS = 100;
+/** kubectl's own page has this many objects, so a mere upper bound of their size is no reason to ask. */
+export const MAX_UNASKED_OBJECTS = 500;
 /** About the most data that Kubernetes accepts in a Secret. */
 export const MAX_SECRET_BYTES = 1e6;
 
@@ -30,9 +30,15 @@ export type ConfirmRead = (question: ReadQuestion) => Promise<boolean>;
 /** `tooHeavy` is over the budget: the engine refuses it, with its receipt and what can be done instead. */
 export type ListWeight = 'light' | 'heavy' | 'tooHeavy';
 
-export function weightOf({ keys, bytes, budget, mostBytes = bytes }: Measure): ListWeight {
+export function weightOf(measure: Measure): ListWeight {
+  const { keys, bytes, budget, isFiltered, isSizeUnknown, mostBytes = bytes } = measure;
   if (budget >= 0 && bytes > budget) return 'tooHeavy';
-  return Number(keys) <= MAX_UNASKED_KEYS || mostBytes <= MAX_LIGHT_BYTES ? 'light' : 'heavy';
+  if (measure.loadsNoServer) return 'light';
+
+  const isEstimate = !isFiltered && !isSizeUnknown;
+  const seemsLarge = isEstimate && bytes > MAX_LIGHT_BYTES;
+  const mayBeLarge = Number(keys) > MAX_UNASKED_OBJECTS && mostBytes > MAX_LIGHT_BYTES;
+  return seemsLarge || mayBeLarge ? 'heavy' : 'light';
 }
 
 const whereText = ({ namespace }: ListQuery): string =>

@@ -175,11 +175,22 @@ it.each([
 });
 
 it.each([
-  [100, false],
-  [101, true],
-])('the panel reads one of %i Secrets, and takes them for large: %s', async (small, isLarge) => {
-  const secrets = { type: 'v1 Secret', small, large: 0 };
+  [13, '', false],
+  [14, '', true],
+  [500, 'a=b', false],
+  [501, 'a=b', true],
+])(
+  'the panel samples %i objects with the selector %j: %s',
+  async (small, labelSelector, isSampled) => {
+    const step = measure({ resource: 'configmaps', labelSelector });
+    const { limits } = await read(configMaps(small, 0), connect, step);
+    expect(limits.length > 1).toBe(isSampled);
+  },
+);
+
+it('the panel reads one Secret, and has only a bound for their size', async () => {
+  const secrets = { type: 'v1 Secret', small: 131, large: 0 };
   const { shown, limits } = await read(secrets, connect, measure({ resource: 'secrets' }));
-  expect(shown.includes('"isSizeUnknown":true')).toBe(isLarge);
+  expect(shown).toMatch(/"bytes":131000000,.*"isSizeUnknown":true/);
   expect(limits).toEqual([1]);
 });

@@ -15,11 +15,19 @@ it.each<[Partial<ListQuery>, Partial<Measure>, string]>([
 });
 
 it.each<[Partial<Measure>, ListWeight]>([
-  [{ keys: '100' }, 'light'],
-  [{ keys: '101' }, 'heavy'],
+  [{ keys: '85', bytes: 60e6 }, 'heavy'],
+  [{ keys: '500', isFiltered: true }, 'light'],
+  [{ keys: '501', isFiltered: true }, 'heavy'],
+  [{ keys: '501', isFiltered: true, bytes: 20e6 }, 'light'],
+  [{ keys: '500', isSizeUnknown: true }, 'light'],
+  [{ keys: '501', isSizeUnknown: true }, 'heavy'],
+  [{ loadsNoServer: true }, 'light'],
+  [{ loadsNoServer: true, budget: 40e6 }, 'tooHeavy'],
   [{ bytes: 20e6 }, 'light'],
   [{ budget: 40e6 }, 'tooHeavy'],
-  [{ bytes: 1000, mostBytes: 90e6, budget: 40e6 }, 'heavy'],
+  [{ keys: '501', bytes: 1000, mostBytes: 90e6, budget: 40e6 }, 'heavy'],
+  [{ keys: '500', bytes: 1000, mostBytes: 90e6 }, 'light'],
+  [{ keys: '500', mostBytes: 90e6 }, 'heavy'],
 ])('weighs a read of %j as %s', (measured, weight) => {
   expect(weightOf({ ...LARGE, ...measured })).toBe(weight);
 });

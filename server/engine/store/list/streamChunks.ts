@@ -135,6 +135,7 @@ async function* readWithMetrics(
  * "not supported".
  */
 export async function streamChunks(context: ReadContext, range: ReadRange): Promise<StreamStart> {
+  await context.beforeRequest?.();
   const stream = openStream(context, range);
   const first = await nextStep(stream.iterator);
   if (first.kind === 'error' && isStreamRefusal(first.error)) {

@@ -91,6 +91,21 @@ describe.each([
   });
 });
 
+it.each(['off', 'on'] as const)('can pause before each range with streams %s', async (stream) => {
+  const { options, store } = await open([...IN_SHOP, ...OTHERS]);
+  const steps: string[] = [];
+  await store.getList(
+    { ...options, settings: { stream } },
+    {
+      beforeRequest: () => Promise.resolve(void steps.push('pause')),
+      onRequest: ({ sample }, state) => {
+        if (state === 'done' && !sample) steps.push('read');
+      },
+    },
+  );
+  expect(steps.join(' ')).toBe('pause read pause read pause read pause read');
+});
+
 it.each(['off', 'on'] as const)('fetches no other keys with streams %s', async (stream) => {
   const { options, store } = await open([...IN_SHOP, ...OTHERS]);
   const { requests, total } = (await store.getList({ ...options, settings: { stream } })).receipt!;

@@ -42,7 +42,7 @@ async function sample(onToken: (start: string) => void, served: Served = {}) {
   const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
   const options = { signal: new AbortController().signal, notice: () => undefined };
   const list = await source.prepare(plainRequest('pods', 'shop', 0n), options);
-  return servedListSize(new ApiServerStore(get, list), list, '');
+  return servedListSize(new ApiServerStore(get, list), list, '', 13);
 }
 
 const failWith = (error: Error) => () => {

@@ -27,6 +27,8 @@ it('lists and measures a snapshot, and claims nothing about RangeStream', async 
   expect(rowsOf(client).map(({ name }) => name)).toEqual(['a', 'c']);
   expect(commands.etcdList).toMatch(/ --snapshot=.*small\.db/);
   expect(commands).not.toHaveProperty('etcdctl');
+  const measure = await client.request('etcdList/measure', query({ limit: '' }));
+  expect(measure.loadsNoServer).toBe(true);
   const { tables } = await client.request('etcdList/usage', { runId: 'u', isExact: true });
   expect(tables[0]?.rows.map(({ cells }) => [cells[0]?.value, cells[1]?.value])).toContainEqual([
     'pods',

@@ -48,6 +48,7 @@ it('measures an unlimited list in a small database with a count and two small re
   const { proxy, client } = await recorded(1000, 8);
   const all = await client.request('etcdList/measure', query({ limit: '', readMode: 'pages' }));
   expect(all).toMatchObject({ keys: '1000', budget: 8 * 1024 ** 2, streams: false });
+  expect(all).not.toHaveProperty('loadsNoServer');
   expect(all.bytes).toBeGreaterThan(900_000);
   expect(all.bytes).toBeLessThan(1_400_000);
   const reads = proxy.calls.filter(({ method }) => method === 'Range');
@@ -83,8 +84,9 @@ it.each([
 });
 
 it.each([
-  [100, 0, 1000],
-  [101, 50e6, 2.5e6],
+  [13, 0, 1000],
+  [14, 8e6, 2.5e6],
+  [85, 50e6, 2.5e6],
 ])('samples %i large Pods with few bytes, or none', async (pods, least, mostRead) => {
   const { proxy, client } = await recorded(0, undefined, pods);
   const { keys, bytes } = await client.request('etcdList/measure', query({ limit: '' }));
