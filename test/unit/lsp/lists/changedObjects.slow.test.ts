@@ -104,6 +104,8 @@ it('does not claim that an object is new, if it may only be new to the list', ()
   expect(send('ADDED', 'a', level(0))).toEqual(['1× created or began to match']);
   listAgain(['b', level(0)]);
   expect(changesOf('b')).toBeUndefined();
+  listAgain(['c', level(0)]);
+  expect(changesOf('c')).toEqual(['1× during a gap: created or began to match']);
 });
 
 describe('a resumed watch', () => {

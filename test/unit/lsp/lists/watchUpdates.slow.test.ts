@@ -1,10 +1,18 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
 import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
 import { takeHandle } from '#protocol/messages/handle';
 import type { WatchUpdate } from '#protocol/messages/watch';
+import type { ListQuery } from '#protocol/model';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, listOnAnySource, query, refusalOf, useServer } from '#test/processes/lspClient';
+import {
+  connectTo,
+  listOnAnySource,
+  query,
+  refusalOf,
+  useServer,
+  type Client,
+} from '#test/processes/lspClient';
 
 const server = useServer();
 
@@ -159,5 +167,47 @@ it('does not compare a new object with one that an earlier list already lacked',
   store.delete(Buffer.from('/registry/pods/a/first'));
   await listAgain();
   put('first', 'db');
-  expect(await listAgain()).toEqual([]);
+  expect(await listAgain()).toMatchObject([{ text: 'during a gap: created' }]);
+});
+
+describe('a new list after a gap', () => {
+  const paged = query({ limit: '1' });
+
+  /** Has the Pods `first` and `second`, which `read` may list, and then gets a third. */
+  async function changesAfter(read: (client: Client) => Promise<ListQuery>): Promise<string[]> {
+    const { client, put, changesUntil } = await connect();
+    put('second', 'web');
+    const watched = await read(client);
+    put('third', 'web');
+    return (await changesUntil('watching', { query: watched })).map(({ text }) => text);
+  }
+
+  it('marks only the object that a complete run lacked', async () => {
+    const changes = await changesAfter(async (client) => {
+      const run = await listOnAnySource(client, paged);
+      return (await listOnAnySource(client, paged, { more: { run } })).query;
+    });
+    expect(changes).toEqual(['during a gap: created']);
+  });
+
+  it.each<[string, (client: Client) => Promise<ListQuery>]>([
+    ['no run', () => Promise.resolve(paged)],
+    ['a first page', async (client) => (await listOnAnySource(client, paged)).query],
+    [
+      'a run from a token',
+      async (client) => {
+        const { total } = await listOnAnySource(client, paged);
+        return (await listOnAnySource(client, { ...paged, continueToken: total.continue })).query;
+      },
+    ],
+    [
+      'a run whose first page is no longer kept',
+      async (client) => {
+        const run = await listOnAnySource(client, paged, { silent: true });
+        return (await listOnAnySource(client, paged, { more: { run } })).query;
+      },
+    ],
+  ])('marks nothing after %s', async (_, read) => {
+    expect(await changesAfter(read)).toEqual([]);
+  });
 });
