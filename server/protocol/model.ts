@@ -490,8 +490,8 @@ export const RunRecord = record({
   resume: v.nullable(PageEnd),
   /** `total` without the pages that were interrupted. */
   complete: v.nullable(ListTotal),
-  /** The numbers of the etcd requests for those pages. */
-  interrupted: listOf(number, Infinity),
+  /** How many rows the notes cover. It can exceed `resume.rows`, after an interrupted page. */
+  seenRows: v.exactOptional(number),
   /** The first of the skipped objects. */
   unreadable: listOf(UnreadableEntry, Infinity),
 });

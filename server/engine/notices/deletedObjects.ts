@@ -96,12 +96,14 @@ export class DeletedObjects {
     return [objects, namespace].filter((note) => note !== undefined);
   }
 
-  private async describeObjects(revision: bigint): Promise<string | undefined> {
+  /** Sends no request, so it also serves a list that was stopped, and whose revision may be unknown. */
+  async describeObjects(revision: bigint | undefined): Promise<string | undefined> {
     if (this.unjudged.length > 0) {
       const { findWriteTime } = await import('#engine/sources/snapshot/writeTime');
 
       // If a snapshot does not tell its time, all deadlines have passed.
-      const time = (await findWriteTime(this.source, this.run.signal, revision)) ?? Infinity;
+      const { signal: neverAborted } = new AbortController();
+      const time = (await findWriteTime(this.source, neverAborted, revision)) ?? Infinity;
       for (const pod of this.unjudged.splice(0)) this.count(pod, time);
     }
 
@@ -117,7 +119,7 @@ export class DeletedObjects {
   }
 
   /** Only for the first page of a list of every kind in one namespace. */
-  private async describeNamespace(revision: bigint): Promise<string | undefined> {
+  async describeNamespace(revision: bigint): Promise<string | undefined> {
     const { namespace: name, continueToken } = this.request;
     if (!isEveryKind(this.request) || name === '' || continueToken !== '') return undefined;
 

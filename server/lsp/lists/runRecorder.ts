@@ -36,6 +36,8 @@ export class RunRecorder {
   private before: Pick<Draft, 'total' | 'complete'> = { total: null, complete: null };
   /** The requests of that list, up to its last whole page. */
   private wholeRequests = 0;
+  /** The index in the run of the next row that arrives. */
+  private nextRow = 0;
 
   /** Throws `FailureError` if the run that `more` continues has no token to go on with. */
   constructor({ listId, query, follow, more }: ListParams, origin: RunOrigin) {
@@ -82,6 +84,7 @@ export class RunRecorder {
     const { total, complete } = this.run;
     this.before = { total, complete };
     this.wholeRequests = 0;
+    this.nextRow = total?.returned ?? 0;
     this.run.isContinued = total !== null;
   }
 
@@ -115,6 +118,15 @@ export class RunRecorder {
   setResource(name: string, kind: KindNames | undefined): void {
     this.run.resource = name;
     if (kind) this.run.kind = kind;
+  }
+
+  /** Takes the next rows, and returns those that the run has not had before an interruption. */
+  takeUnseen<Row>(rows: readonly Row[]): readonly Row[] {
+    const { seenRows = 0 } = this.run;
+    const unseen = rows.slice(Math.max(0, seenRows - this.nextRow));
+    this.nextRow += rows.length;
+    this.run.seenRows = Math.max(seenRows, this.nextRow);
+    return unseen;
   }
 
   addNote(text: string, { isProgress, mixesRevisions }: NoticeLife = {}): void {
