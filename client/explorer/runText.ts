@@ -9,7 +9,7 @@ import { listEnding } from '#protocol/messages/failure';
 import { listOfEntry } from '#protocol/queries/panelList';
 import { extentText, filterText, revisionText, selectionText } from '#protocol/wording/queryText';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
-import { toRunRecord } from '#protocol/costs/storedRun';
+import { DAMAGED_RUN, toRunRecord } from '#protocol/costs/storedRun';
 import { isServed } from '#protocol/costs/served';
 import { yourServerText } from '#protocol/wording/planLines';
 
@@ -104,6 +104,7 @@ export function runTooltip(entry: HistoryEntry): string {
     `${plainText(connection)} · ${timeOfDay(at)}`,
     entry.sentBy === undefined ? '' : `Sent by ${entry.sentBy}`,
     result[listEnding(failure)],
+    entry.isDamaged ? DAMAGED_RUN : '',
     serverCostText(toRunRecord(entry)),
     isServed(total) ? '' : notCountedText(total),
   ]

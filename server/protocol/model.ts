@@ -456,6 +456,10 @@ const entryMembers = {
   resource: v.exactOptional(text()),
   /** Unreadable objects that the run skipped. */
   skipped: v.exactOptional(number),
+  /** The run read a damaged snapshot. */
+  isDamaged: v.exactOptional(trueOrAbsent),
+  /** The numbers of the requests whose page was interrupted. */
+  interrupted: v.exactOptional(listOf(number, Infinity)),
   notes: v.exactOptional(texts(Infinity)),
   snapshots: v.exactOptional(listOf(RevisionChange, Infinity)),
   /** Says that the rows are of several revisions. */
@@ -480,6 +484,7 @@ export const RunRecord = record({
   follow: flag,
   isContinued: flag,
   skipped: number,
+  interrupted: listOf(number, Infinity),
   notes: texts(Infinity),
   snapshots: listOf(RevisionChange, Infinity),
 

@@ -13,7 +13,7 @@ import { EtcdCosts } from './etcdCosts';
 import { describeListFailure, list, type ListDeps, type OpenRun } from './list';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import { ReadGuard } from './readGuard';
-import { RunRecorder } from './runRecorder';
+import { originOf, RunRecorder } from './runRecorder';
 
 export interface RunDeps extends ListDeps {
   readonly sendEvents: SendEvents;
@@ -38,8 +38,7 @@ export function registerRuns(router: Router, deps: RunDeps): void {
       throw badRequest('A list with this listId is already running: wait for its end, or stop it.');
     }
 
-    const origin = { at: deps.clock.now(), connection: connection.name, source: connection.id };
-    const recorder = new RunRecorder(params, origin);
+    const recorder = new RunRecorder(params, originOf(connection, deps.clock));
     const isShown = params.follow && params.silent !== true;
     const progress = isShown
       ? deps.startProgress('Fetching all pages', true, PROGRESS_DELAY_MS)

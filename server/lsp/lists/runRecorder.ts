@@ -1,6 +1,7 @@
 /** Writes a run's record. Each list counts from zero, and this is the one place that adds them up. */
+import type { Clock } from '#common/time/clock';
 import { addTotals } from '#protocol/costs/addTotals';
-import { isServed, type ServedPage } from '#protocol/costs/served';
+import type { ServedPage } from '#protocol/costs/served';
 import { nothingRead } from '#protocol/costs/storedRun';
 import { FailureError } from '#protocol/messages/errors';
 import type { Failure } from '#protocol/messages/failure';
@@ -15,11 +16,12 @@ import type {
   RunRecord,
   UnreadableEntry,
 } from '#protocol/model';
+import type { OpenConnection } from '../connections/openConnection';
 
 /** Maximum number of unreadable objects to name; a page of the panel cannot show more. */
 const MAX_UNREADABLE = 1000;
 
-type RunOrigin = Pick<RunRecord, 'at' | 'connection' | 'source'>;
+type RunOrigin = Pick<RunRecord, 'at' | 'connection' | 'source' | 'isDamaged'>;
 type Growing<T> = T extends readonly (infer Item)[] ? Item[] : T;
 
 /** A record while it is read. */
@@ -29,6 +31,14 @@ type Draft = { -readonly [K in keyof Omit<RunRecord, 'total'>]: Growing<RunRecor
 
 const noToken = (): FailureError =>
   new FailureError({ code: 'badRequest', sentence: 'This run has no token to go on with.' });
+
+/** The facts of a run that begins now on this connection. */
+export const originOf = ({ name, id, damage }: OpenConnection, clock: Clock): RunOrigin => ({
+  at: clock.now(),
+  connection: name,
+  source: id,
+  ...(damage !== undefined && { isDamaged: true }),
+});
 
 export class RunRecorder {
   private readonly run: Draft;
@@ -157,7 +167,7 @@ export class RunRecorder {
   /** Takes the list's last totals. */
   endList(listTotal: ListTotal, hasFailed: boolean): void {
     this.setTotals(listTotal, !hasFailed);
-    if (!hasFailed || isServed(listTotal)) return;
+    if (!hasFailed) return;
 
     for (let n = this.wholeRequests + 1; n <= listTotal.requests; n++) {
       this.run.interrupted.push(this.numbered({ n }).n);

@@ -15,6 +15,7 @@ import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';
 import { cancelled, failureOf } from '../failures';
 import type { Router } from '../router';
+import { originOf } from './runRecorder';
 import type { Notify } from '../services';
 import type { ListDeps } from './list';
 import { kindNames } from '#engine/lists/targets/kindNames';
@@ -116,15 +117,13 @@ function listReporter(
 /** The history entry for a list that a client such as kubectl sent. Undefined if it failed before it had a receipt. */
 function toEntry(
   { list: { request, target }, userAgent, requests, pages, totals, error }: ClientList,
-  { name, id, clock, remedies }: OpenConnection,
+  connection: OpenConnection,
 ): HistoryEntry | undefined {
   if (totals.total === undefined) return undefined;
 
   const kind = kindNames(target);
   return {
-    at: clock.now(),
-    connection: name,
-    source: id,
+    ...originOf(connection, connection.clock),
     sentBy: /^[\w.-]{1,40}/.exec(userAgent)?.[0] ?? 'a client',
     query: {
       ...defaultQuery,
@@ -142,6 +141,6 @@ function toEntry(
     total: totalToJson(totals.total, Number),
     bytes: requests.reduce((sum, { bytes }) => sum + bytes, 0),
     ...(kind && { kind }),
-    ...(error && { failure: failureOf(error, remedies) }),
+    ...(error && { failure: failureOf(error, connection.remedies) }),
   };
 }

@@ -10,6 +10,9 @@ import { olderServer } from './olderCost';
 /** A list may have a note for every page. Those about the whole run come last. */
 const MAX_STORED_NOTES = 20;
 
+/** History keeps only the flag `isDamaged`, and not what the damage was. */
+export const DAMAGED_RUN = 'This run read a damaged snapshot, so rows may be missing.';
+
 /** What History keeps of a run. */
 export function toHistoryEntry(run: RunRecord): HistoryEntry {
   // The schema drops the members that are never stored.

@@ -99,6 +99,15 @@ export function listSameResource(a: Run, b: Run, resources: readonly ResourceEnt
   return resourceNamesOf(b, resources).some((name) => names.includes(name));
 }
 
+/** The pin whose bars belong into this run's chart: another run of the same resource. */
+export function pinToDraw(
+  run: Run,
+  { pinned, resources }: { pinned: PinnedFigures | null; resources: readonly ResourceEntry[] },
+): PinnedFigures | null {
+  if (!pinned || isPinned(run, pinned)) return null;
+  return listSameResource(pinned.run, run, resources) ? pinned : null;
+}
+
 /** Whether both runs did the same job: neither has stopped short of the rows that the other returned. */
 export function didSameJob(pinned: PinnedFigures, now: PinnedFigures): boolean {
   if (lacksKinds(pinned.run.total) || lacksKinds(now.run.total)) return false;
@@ -226,6 +235,7 @@ export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
     sentences.push("The pinned run's bars are worked out, not measured.");
   }
 
+  if (before.isDamaged) sentences.push('The pinned run read a damaged snapshot.');
   if (hasReadTwice(before)) sentences.push(`The pinned run ${READ_TWICE}`);
   if (hasReadTwice(after)) sentences.push(`This run ${READ_TWICE}`);
 

@@ -22,7 +22,7 @@ import type {
   ListRow,
   RunRecord,
 } from '#protocol/model';
-import { extentOf, nothingRead, toRunRecord } from '#protocol/costs/storedRun';
+import { DAMAGED_RUN, extentOf, nothingRead, toRunRecord } from '#protocol/costs/storedRun';
 import { listEnding, type ListEnding } from '#protocol/messages/failure';
 import { isOn, type WatchState } from '../watch/watchState';
 
@@ -274,6 +274,9 @@ export function pastRun(entry: HistoryEntry): Run {
   return {
     ...withRecord(freshRun('', query, follow, connection), record),
     source,
+    damage: record.isDamaged && DAMAGED_RUN,
+    // An interrupted page was read again if a whole one follows it.
+    requestOffset: requests.findLast(({ n }) => !record.interrupted.includes(n))?.n ?? 0,
     requests: requests.map((request) => ({ ...request, ended: true })),
     pages: pages.map((page) => ({ ...page, ended: true })),
     past: true,

@@ -32,9 +32,10 @@ export function ownReadsText(run: Run): string {
 export const objectsText = (count: number, run: Run): string => amountOf(count, kindOf(run));
 
 /** Says why rows may be missing. Empty if the run reached the end of its list. */
-function unfinishedText({ phase, total }: Run): string {
+function unfinishedText(run: Run): string {
+  const { phase, total } = run;
   if (phase === 'stopped' || phase === 'failed') return phase;
-  if (hasSkipped(total)) return 'some may be missing';
+  if (mayLackRows(run)) return 'some may be missing';
   return total?.continue ? 'more may follow' : '';
 }
 

@@ -95,3 +95,8 @@ it('shows a sample separately from the requests of the list', () => {
     'Not counted: 1 request to plan the read (2 keys, 900 B, 3.0 ms).',
   ]);
 });
+
+it('says in the tooltip that a run read a damaged snapshot', () => {
+  expect(runTooltip({ ...entry, isDamaged: true })).toContain('read a damaged snapshot');
+  expect(runTooltip(entry)).not.toContain('damaged');
+});

@@ -24,7 +24,8 @@ it('says when a file was written, and that only a data file has no checksum', as
     expect.stringMatching(/newest write is from 2026-12-30 11:59:\d\d UTC$/),
   );
   expect(whole).not.toHaveProperty('noChecksum');
-  expect(await list(client)).not.toHaveProperty('damage');
+  const run = await list(client);
+  expect([run.damage, run.isDamaged]).toEqual([undefined, undefined]);
   const dataFile = await open(save('db', shopDataFile()));
   expect(dataFile).toHaveProperty('noChecksum', expect.stringMatching(/^This .*no checksum.*wal/));
   expect(dataFile).not.toHaveProperty('damage');
@@ -48,6 +49,7 @@ it('sends the damage with the status, a list, an object and the overview', async
   const lost = await list(client, { resource: 'serviceaccounts' });
   expect(rowsOf(client)).toEqual([]);
   expect(lost.damage).toMatch(DAMAGE);
+  expect(lost.isDamaged).toBe(true);
   const skipping = await list(client, { skipUnreadable: true });
   for (const { commands } of [lost, skipping]) {
     expect(commands.etcdList.match(/ --skip-unreadable/g)).toHaveLength(1);

@@ -89,10 +89,10 @@ it('keeps the kind, and each request to an API server once', () => {
   expect(endOnePage(run)).toMatchObject({ kind, pages: [page], bytes: 500 });
 });
 
-it('marks no etcd request as interrupted in a list through an API server', () => {
+it('marks the requests of an interrupted page in a list through an API server', () => {
   const run = recorder();
   run.endList({ ...servedTotal(), requests: 1 }, true);
-  expect(run.end(stopped).interrupted).toEqual([]);
+  expect(run.end(stopped).interrupted).toEqual([1]);
 });
 
 it('shows no token for a stored run that reached its end', () => {

@@ -13,6 +13,7 @@ import {
   figureTexts,
   largestReplyText,
   listSameResource,
+  pinToDraw,
 } from '../../../../webview/panel/run/pinnedRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
@@ -52,6 +53,14 @@ describe('a pinned run', () => {
     const { drawing } = chartContent(doubled(requests), figuresOf(doubled(4))) ?? {};
     expect(drawing?.pages).toHaveLength(requests);
     expect(drawing?.pinned?.map(({ keys }) => keys)).toEqual([100, 200, 400, 800]);
+  });
+
+  it('has no outlines in its own chart, nor in that of another resource', () => {
+    const state = { pinned: figuresOf({ ...onEtcd(), resource: 'pods' }), resources: [] };
+    expect(pinToDraw({ ...onEtcd(), resource: 'pods' }, state)).toBe(state.pinned);
+    expect(pinToDraw({ ...onEtcd(), resource: 'nodes' }, state)).toBeNull();
+    expect(pinToDraw(state.pinned.run, state)).toBeNull();
+    expect(pinToDraw(onEtcd(), { ...state, pinned: null })).toBeNull();
   });
 
   it('says where its requests went, if that was not straight to etcd', () => {

@@ -4,7 +4,10 @@ import { defaultQuery, ListTotal, RequestEntry } from '#protocol/model';
 import { WorkedOut } from '#protocol/costs/served';
 import type { ListDone, ListEvent, ListQuery } from '#protocol/model';
 import { chartContent } from '../../../../webview/panel/chart/chartContent';
+import { rowsText } from '../../../../webview/panel/run/totalsText';
+import { outcome } from '../../../../webview/panel/views/query/history';
 import {
+  cautions,
   figuresOf,
   figureTexts,
   isPinned,
@@ -158,6 +161,32 @@ describe('a reload', () => {
     const { run } = reload(reload(stateOf(before)));
     expect(run).toMatchObject({ skipped: 3, unreadable: [] });
     expect(whyRun(run!)).toMatch(/^Unreadable objects were read and then skipped\./);
+  });
+
+  it('keeps that the snapshot was damaged, but not the text about it', () => {
+    const before = { ...doubling, record: { ...doubling.record!, isDamaged: true as const } };
+    const state = stateOf({ ...before, damage: 'PRIVATE' }, before);
+    expect(JSON.stringify(savedState(state))).not.toContain('PRIVATE');
+    const { run, pinned } = reload(state);
+    expect(run?.damage).toBe('This run read a damaged snapshot, so rows may be missing.');
+    expect(rowsText(run!)).toBe('100 rows · some may be missing · from history (prod)');
+    expect(outcome(run!.entry!, at)).toMatch(/ · damaged snapshot$/);
+    expect(cautions(pinned!, figuresOf(doubling))).toEqual([
+      'The pinned run read a damaged snapshot.',
+    ]);
+    expect(reload(stateOf(doubling)).run?.damage).toBeUndefined();
+  });
+
+  it('keeps that a page was read twice', () => {
+    const resumed = { ...doubling, record: { ...doubling.record!, interrupted: [1, 2] } };
+    const { run, pinned } = reload(reload(stateOf(resumed, resumed)));
+    expect(cautions(pinned!, figuresOf(doubling)).join()).toContain('interrupted page again');
+    expect(run).toMatchObject({ interrupted: [1, 2], requestOffset: 7 });
+  });
+
+  it('does not take the interrupted last page of a stopped run for a repeated one', () => {
+    const before = { ...stopped, record: { ...stopped.record!, interrupted: [2, 3] } };
+    expect(reload(stateOf(before)).run?.requestOffset).toBe(1);
   });
 
   it('marks the run and the pin with their times', () => {

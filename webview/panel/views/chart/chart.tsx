@@ -6,7 +6,7 @@ import { chartContent, type ChartContent } from '../../chart/chartContent';
 import { BARS_HEIGHT } from '../../chart/chartLayout';
 import { isReadAtOnce, keyRangeOf } from '../../chart/keyRange';
 import type { PanelState } from '../../panelState';
-import { isPinned } from '../../run/pinnedRun';
+import { pinToDraw } from '../../run/pinnedRun';
 import {
   awaitsEtcdCost,
   isElsewhere,
@@ -32,17 +32,16 @@ const SHORT_SHARE = 2 / 3;
 const FEW_BARS = 8;
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
-  const { pinned } = state;
-
   // A list of every kind has no pages of etcd to draw.
   const run = state.run && listsEveryKind(state.run) ? null : state.run;
+  const pinned = run && pinToDraw(run, state);
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
   const isShort = useMediaQuery('(max-height: 699px)');
   const isNarrow = useMediaQuery('(max-width: 519px)');
   const [isFolded = isNarrow, setFolded] = useState<boolean>();
   const shown = useMemo(
-    () => run && chartContent(run, isPinned(run, pinned) ? null : pinned),
+    () => run && chartContent(run, pinned),
     [run && requestsOf(run), run?.phase, run?.etcdCost, pinned],
   );
   const isStripBeside = useStripBeside(shown);

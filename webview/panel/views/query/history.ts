@@ -1,4 +1,5 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
+import { joined } from '#common/text/sentences';
 import { timeOfDay } from '#common/text/time';
 import { rowsCostText } from '#protocol/wording/costText';
 import type { HistoryEntry } from '#protocol/model';
@@ -21,7 +22,7 @@ export function outcome(entry: HistoryEntry, now: number): string {
   const when = whenOf(at, now);
   const ended = failure?.code === 'cancelled' ? 'stopped, ' : '';
   const what = failure && ended === '' ? 'failed' : `${ended}${rowsCostText(total)}`;
-  return `${connection} · ${when} · ${what}`;
+  return joined([connection, when, what, entry.isDamaged ? 'damaged snapshot' : '']);
 }
 
 export function historyEntries(controller: Controller): MenuEntry[] {

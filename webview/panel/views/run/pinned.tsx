@@ -82,7 +82,7 @@ export function Pinned({ state, controller: { store } }: ViewProps): VNode | nul
         {now && row('Now', runLabel(now.run, status), figureTexts(now, pinned))}
         {compared && row('Difference', '', differenceTexts(pinned, compared))}
       </table>
-      {ended && <p class="quiet">{cautions(pinned, ended).join(' ')}</p>}
+      {ended && !isOfOtherResource && <p class="quiet">{cautions(pinned, ended).join(' ')}</p>}
       {run && isPinned(run, pinned) && (
         <p class="quiet">Run another query to compare it with this one.</p>
       )}
