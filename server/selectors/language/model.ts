@@ -75,6 +75,8 @@ export interface SelectorInfo {
   readonly emptyMeaning: EmptyMeaning;
   /** A workload finds its own Pods with it, so no fix may respell it. */
   readonly isOfWorkload?: true;
+  /** Its command also has a selector of the other kind, so a count is for the labels or the fields alone. */
+  readonly countsOnly?: 'labels' | 'fields' | undefined;
 }
 
 /** Long work calls this regularly. It throws if the request was cancelled. */

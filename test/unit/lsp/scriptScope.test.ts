@@ -169,6 +169,25 @@ it('names the selector of each count if a line has several', async () => {
   expect(await names(`${get} -l ''; ${get} -l a=b`)).toEqual(['-l', 'a=b']);
 });
 
+it('says that a count is for the labels or the fields alone, if the command has both', async () => {
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path: resolve('samples/shop.db') });
+  const endings = async (flags: string) =>
+    (await ask<CodeLens[]>(client, 'codeLens', `kubectl delete pods -A ${flags}`)).map(
+      ({ command }) => command?.title.split('in all namespaces')[1],
+    );
+  const [labels, fields] = [', by the labels alone', ', by the fields alone'];
+  const failed = '--field-selector status.phase=Failed';
+  await expect.poll(() => endings(`-l app=web ${failed}`)).toEqual([labels, fields]);
+  expect(await endings(`-l '' ${failed}`)).toEqual([labels, fields]);
+  expect(await endings('-l app=web --field-selector "spec.nodeName=$1"')).toEqual([labels]);
+  expect(await endings(`-l app=web; kubectl get pods -A ${failed}`)).toEqual(['', '']);
+
+  expect(await hoverOf(client, `-A ${failed}`)).toContain('The count is for the labels alone');
+  expect(await hoverOf(client, `-n "$1" ${failed}`)).not.toContain('alone');
+  expect(await hoverOf(client, '-A')).not.toContain('alone');
+});
+
 it('counts in default on a snapshot, as for a query file', async () => {
   const client = await server.start();
   await client.request('etcdList/connectSnapshot', { path: resolve('samples/shop.db') });

@@ -3,13 +3,13 @@ import { qualifiedName } from '#common/cluster/groupResource';
 import { findResource } from '#engine/kube/resources/resources';
 import { type Span, labelKeyErrors } from '#engine/kube/selectors/index';
 import type { Edit } from '#common/sourceText/span';
-import type { SelectorTarget } from '../model';
+import type { SelectorInfo, SelectorTarget } from '../model';
 import { type MappedText, trimText, documentSpan } from '#common/sourceText/mappedText';
 import { type FlagValue, parseFlags, type FlagUse } from './flags';
 import { flagsOfVerb } from './kubectlFlags';
 import type { ShellWord } from '#common/shell/words';
 
-export interface CommandSelector {
+export interface CommandSelector extends Pick<SelectorInfo, 'countsOnly'> {
   readonly kind: 'label' | 'field';
   /** The selector's text as kubectl trims it, in places of what the words are in. */
   readonly text: MappedText;
@@ -111,6 +111,9 @@ export function commandSelectors(words: readonly ShellWord[]): CommandSelector[]
   if (!hasSelectorFlag(verb, operands[0]?.text.text ?? '')) return [];
 
   const from = fromOf(verb, operands, uses);
+  const hasBothKinds = ['labels', 'fields'].every((it) =>
+    uses.some(({ flag }) => flag.value === it),
+  );
   return uses.flatMap(({ flag, name, value, valueWord }, i) => {
     const kind = KINDS[flag.value];
     if (kind === undefined || value === undefined || valueWord === undefined) return [];
@@ -120,7 +123,8 @@ export function commandSelectors(words: readonly ShellWord[]): CommandSelector[]
     const isCertain = valueWord.isCertain && !mayChange(text.text);
     const isOverridden = uses.slice(i + 1).some((later) => later.flag.name === flag.name);
     const target = { namespace: from.namespace, resource };
-    return [{ kind, text, isCertain, isOverridden, anchor: name, target, word: from.word }];
+    const found = { kind, text, isCertain, isOverridden, anchor: name, target, word: from.word };
+    return hasBothKinds ? { ...found, countsOnly: `${kind}s` as const } : found;
   });
 }
 

@@ -42,12 +42,14 @@ export function selectorLensTitle(
   // An empty selector may still select from only some of the index's namespaces.
   const { namespace, namespaces } = selector.target;
   const isNarrowed = namespace === undefined && namespaces !== undefined;
+  const alone = selector.countsOnly ? `, by the ${selector.countsOnly} alone` : '';
   if (selector.requirements.length === 0 && !isNarrowed) {
-    return emptyLens(selector.emptyMeaning, index);
+    const title = emptyLens(selector.emptyMeaning, index);
+    return title && title + alone;
   }
 
   const count = counts(selector, index);
-  return count === undefined ? undefined : upperFirst(matchText(count, index));
+  return count === undefined ? undefined : upperFirst(matchText(count, index)) + alone;
 }
 
 function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined {
@@ -82,6 +84,11 @@ export function countMatches(
 /** Requirements shown; more are generated. */
 const MAX_SHOWN = 50;
 
+const COUNTED_ALONE = {
+  labels: 'The count is for the labels alone. The command also has a field selector.',
+  fields: 'The count is for the fields alone. The command also has a label selector.',
+} as const;
+
 /** Describes each requirement of the selector in Markdown. Escapes all text that comes from the document. */
 export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefined): string {
   const noun = index?.resource.noun ?? nounOfSite(selector);
@@ -108,6 +115,7 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
     ]),
     ...(hidden > 0 ? [`- and ${thousands(hidden)} more`] : []),
     ...(selector.isComplete ? [] : ['', LEFT_OUT]),
+    ...(selector.countsOnly && count !== undefined ? ['', COUNTED_ALONE[selector.countsOnly]] : []),
     ...(index === undefined || index.isExact ? [] : ['', escapeMarkdown(coverageText(index))]),
   ].join('\n');
 }

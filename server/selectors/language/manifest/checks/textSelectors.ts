@@ -1,7 +1,7 @@
 /** Finds and checks selectors written as text anywhere in YAML, also in shell commands. */
 import { isMap, isScalar, isSeq, type Scalar, type YAMLMap } from 'yaml';
 import type { Span } from '#engine/kube/selectors/index';
-import type { EmptyMeaning, SelectorTarget } from '../../model';
+import type { EmptyMeaning, SelectorInfo, SelectorTarget } from '../../model';
 import { checkSelectorText } from '../../selectors/checkSelector';
 import type { KnownSelectableFields } from '../../selectors/selectableFields';
 import {
@@ -267,10 +267,10 @@ function visitScript(tree: YamlTree, node: Scalar, visitors: Visitors): void {
 
 /** Maps spans in the shell's text to the document; without `shell`, they need no mapping. */
 function locateSelector(
-  { kind, text, anchor, target, isOverridden, word }: CommandSelector,
+  { kind, text, anchor, target, isOverridden, word, countsOnly }: CommandSelector,
   shell?: MappedText,
 ): Omit<TextSelector, 'isInFlow'> {
-  const rest = { kind, target, word, emptyMeaning: 'all', isOverridden } as const;
+  const rest = { kind, target, word, emptyMeaning: 'all', isOverridden, countsOnly } as const;
   if (shell === undefined) return { ...rest, text, anchor };
 
   const toDocument = (span: Span): Span => shell.toDocument(text.toDocument(span));
@@ -290,7 +290,7 @@ function locateSelector(
 /** What a resource can be selected by; undefined if unknown. */
 export type SelectableFieldLookup = (resource: string) => KnownSelectableFields | undefined;
 
-export interface TextSelectorPlace {
+export interface TextSelectorPlace extends Pick<SelectorInfo, 'countsOnly'> {
   readonly kind: 'label' | 'field';
   readonly anchor: Span;
   readonly target: SelectorTarget;
@@ -345,6 +345,7 @@ export function checkTextSelector(
     alternatives: checked.alternatives,
     isComplete: checked.alternatives !== undefined,
     emptyMeaning: field.emptyMeaning,
+    ...(field.countsOnly && { countsOnly: field.countsOnly }),
   });
 }
 
