@@ -2,7 +2,7 @@
 import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import { keyPrefixOf } from '#engine/lists/prepare';
 import { StoreError } from '#engine/store/errors';
-import { prefixTarget, type ListTarget } from '#engine/lists/targets/target';
+import { customTarget, prefixTarget, type ListTarget } from '#engine/lists/targets/target';
 import { startFitsScope } from '#engine/lists/targets/tokenOnEtcd';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
@@ -31,12 +31,16 @@ export function tokenList(
   const known = knownTarget(resource, connection);
   if (known.kind === 'unknown') return undefined;
 
-  if (known.kind === 'target') {
-    return listOfTarget(known.target, known.target.namespaced ? namespace : '');
-  }
+  const inScope = (target: ListTarget): TokenList | undefined =>
+    listOfTarget(target, target.namespaced ? namespace : '');
+  if (known.kind === 'target') return inScope(known.target);
 
-  const target = prefixTarget(`${connection?.root ?? DEFAULT_ROOT}${known.path}`);
-  return listOfTarget({ ...target, name: known.name }, namespace);
+  // Discovery shows a custom resource's scope, even to a user who may not read its definition.
+  const root = connection?.root ?? DEFAULT_ROOT;
+  const served = connection?.source.servedResources?.get(known.name);
+  if (served !== undefined) return inScope(customTarget(served, '', root));
+
+  return listOfTarget({ ...prefixTarget(root + known.path), name: known.name }, namespace);
 }
 
 function listOfTarget(target: ListTarget, namespace: string): TokenList | undefined {

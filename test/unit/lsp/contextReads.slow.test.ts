@@ -236,6 +236,24 @@ describe('a token without a prefix', () => {
     expect(lists).toEqual(expected);
   });
 
+  it("is assumed in a custom resource's list of one namespace, which names no namespace", async () => {
+    const books = many('Book', 1, 'example.com/v1');
+    const { client, lists } = await connect(books, { nodes: 403, namespaces: 403 });
+    await client.request('etcdList/resources', null);
+    const hover = async (key: string) => {
+      const line = `{"kind":"BookList","metadata":{"continue":"${tokenAfter(key)}"}}`;
+      const place = { line, character: line.length - 9 };
+      return (await client.request('etcdList/hoverToken', place))?.markdown;
+    };
+    expect(await hover('a100')).toContain('Still valid');
+    expect(lists).not.toContain('/namespaces');
+
+    // A key with its namespace can be looked up.
+    lists.length = 0;
+    expect(await hover('default/a100')).toContain('Still valid');
+    expect(lists).toEqual(['default/books']);
+  });
+
   it('names a failure that is no refusal, and tries nothing after it', async () => {
     const { hoverToken, lists } = await connect([], { nodes: 400 });
     const markdown = await hoverToken(`continue: ${tokenAfter('gone')}`);
