@@ -495,7 +495,7 @@ spec:
     expect(rows[0]?.textEdit?.newText).toMatch(/\{\{-? (?:include|\.Chart)/);
   });
 
-  it("finds from a helper's label only the selectors that concern its chart", async () => {
+  it("finds from a helper's label only the selectors that use it, or match objects that do", async () => {
     const front = service('app: cache', '-front');
     const library = {
       'Chart.yaml': 'apiVersion: v2\nname: lib\nversion: 1.0.0\ntype: library\n',
@@ -505,6 +505,7 @@ spec:
       ...WITH_SUBCHART,
       ...below('charts/lib', library),
       'templates/front.yaml': front,
+      'templates/of-lib.yaml': service(LABELS.replace('oven', 'lib'), '-lib'),
       'charts/cache/templates/back.yaml': service(LABELS, '-back'),
       'values.yaml': '\n\napp: a\n',
       'charts/cache/values.yaml': '\n\napp: a\n',
@@ -524,12 +525,12 @@ spec:
       'charts/cache/service.yaml',
       'front.yaml',
     ];
-    const ofOven = [back, 'deployment.yaml', 'front.yaml', 'service.yaml'];
-    const all = [...new Set([...ofCache, ...ofOven])].sort();
+    const ofOven = [back, 'deployment.yaml', 'service.yaml'];
+    const all = [...new Set([...ofCache, ...ofOven, 'of-lib.yaml'])].sort();
     const expected = {
       'templates/_helpers.tpl': ofOven,
       'charts/cache/templates/_helpers.tpl': ofCache,
-      'charts/lib/templates/_helpers.tpl': all,
+      'charts/lib/templates/_helpers.tpl': ['of-lib.yaml'],
       'values.yaml': all,
       'charts/cache/values.yaml': ofCache,
     };

@@ -98,6 +98,10 @@ export class LineIndex {
     return { line, column: offset - (starts[line - 1] ?? 0) + 1 };
   }
 
+  offsetAt({ line, column }: LinePosition): number {
+    return (this.starts[line - 1] ?? this.text.length) + column - 1;
+  }
+
   /** The characters of a line, without its end. */
   lineAround(offset: number): { readonly text: string; readonly start: number } {
     const { line } = this.positionAt(offset);

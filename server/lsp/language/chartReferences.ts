@@ -2,9 +2,10 @@
 import { basename } from 'node:path';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { isBelow, localPath } from '#common/files/localPath';
-import { LineIndex, lineStart, nextLineStart } from '#common/sourceText/lines';
+import { LineIndex, lineStart, nextLineStart, type LinePosition } from '#common/sourceText/lines';
 import { contains, type Span } from '#common/sourceText/span';
 import { findChart, isTemplate } from '#selectors/helm/find';
+import { callsHelper, helperAt } from '#selectors/helm/helperCalls';
 import type { CheckedChart, RenderedSelector } from '#selectors/helm/model';
 import { blockOf } from '#selectors/helm/output';
 import { chartOfTemplate } from '#selectors/language/across/places';
@@ -28,15 +29,11 @@ export function usersOfRenderedLabel(
   offset: number,
 ): RelatedPlace[] {
   const path = localPath(document.uri) ?? '';
-  const templates = charts?.templateOf(document) && charts.templatesWith(path);
+  const templates = charts?.templateOf(document) && charts.chartWith(path)?.templates;
   if (templates === undefined) return [];
 
   const text = document.getText();
-  const labelsOf = ({ start: { line, column } }: RelatedPlace): Span => {
-    const start = document.offsetAt({ line: line - 1, character: column - 1 });
-    return blockOf(text, { start, end: start });
-  };
-
+  const labelsOf = ({ start }: RelatedPlace): Span => blockAt(text, start);
   return usersOf(templates, ({ selected = [], keys }) => {
     const blocks = selected.filter((each) => each.path === path).map(labelsOf);
     const labels = blocks.find((each) => contains(each, offset));
@@ -51,20 +48,15 @@ export function referencesInChart(
   offset: number,
 ): RelatedPlace[] {
   const path = localPath(document.uri) ?? '';
-  const templates = charts?.templatesWith(path);
-  if (templates === undefined) return [];
+  const chart = charts?.chartWith(path);
+  if (chart === undefined) return [];
 
-  // Any template that reads this file may print its lines, so each selector with the key counts.
   const text = document.getText();
   if (!isTemplate(path) || basename(path).startsWith('_')) {
-    const key = keyAt(text, offset)?.name;
-    const readsFile = readersOf(path, text, templates);
-    return usersOf(templates, ({ keys, selected = [] }, template) => {
-      const isConcerned = readsFile(template) || selected.some((each) => readsFile(each.path));
-      return isConcerned ? keys.find((each) => each === key) : undefined;
-    });
+    return usersOfSharedLabel(chart, path, text, offset);
   }
 
+  const { templates } = chart;
   const [selector] = renderedAt(charts?.templateOf(document), offset);
   const used = selector ? keysAt(text, selector.span, offset, selector.keys) : [];
   if (used.length === 0) return usersOfRenderedLabel(charts, document, offset);
@@ -77,6 +69,38 @@ export function referencesInChart(
     selected.some(isAmongObjects) ? keys.find((each) => used.includes(each)) : undefined,
   );
   return [...objects, ...users];
+}
+
+/** The selectors that use a label of a helper or of a values file, or that match objects which do. */
+function usersOfSharedLabel(
+  { templates, helperCalls = new Map() }: CheckedChart,
+  file: string,
+  text: string,
+  offset: number,
+): RelatedPlace[] {
+  const key = keyAt(text, offset)?.name;
+  const helper = helperAt(text, offset);
+  const readsFile = readersOf(file, text, templates);
+  const printsLabel = (path: string, partOf: (text: string) => Span): boolean => {
+    const written = templates.get(path)?.text;
+    if (helper === undefined || written === undefined) return readsFile(path);
+
+    // Where we cannot follow the calls, any template that reads this file may print its lines.
+    return callsHelper(written, partOf(written), helper, helperCalls) ?? readsFile(path);
+  };
+
+  const hasLabel = ({ path, start }: RelatedPlace): boolean =>
+    printsLabel(path, (written) => blockAt(written, start));
+  return usersOf(templates, ({ keys, span, selected = [] }, path) => {
+    const hasKey = keys.some((each) => each === key);
+    return hasKey && (printsLabel(path, () => span) || selected.some(hasLabel)) ? key : undefined;
+  });
+}
+
+/** The key at a position of a template, with its block. */
+function blockAt(text: string, position: LinePosition): Span {
+  const start = new LineIndex(text).offsetAt(position);
+  return blockOf(text, { start, end: start });
 }
 
 /** Returns a test for whether a template takes its labels from this file of helpers or values. */
@@ -96,9 +120,9 @@ function readersOf(
 
   // Helm lets a template call the helpers of any chart in the release.
   const names = Array.from(text.matchAll(/\bdefine\s+("[^"\n]+")/g), ([, name = '']) => name);
-  const callsHelper = (template: string): boolean =>
+  const namesHelper = (template: string): boolean =>
     names.some((name) => templates.get(template)?.text.includes(name));
-  return (template) => isLibrary || isOwn(template) || callsHelper(template);
+  return (template) => isLibrary || isOwn(template) || namesHelper(template);
 }
 
 /** Where each selector has the key that `usedKey` returns for it, or else its own key. */

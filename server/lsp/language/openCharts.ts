@@ -153,9 +153,9 @@ export class OpenCharts {
     return template?.text === document.getText() ? template : undefined;
   }
 
-  /** By path, all rendered templates of the chart that a file belongs to. */
-  templatesWith(path: string): CheckedChart['templates'] | undefined {
-    return this.charts.get(this.files.get(path)?.chart ?? '')?.result?.templates;
+  /** The latest result for the chart that a file belongs to. */
+  chartWith(path: string): CheckedChart | undefined {
+    return this.charts.get(this.files.get(path)?.chart ?? '')?.result;
   }
 
   /** Why the chart of a template was not checked. */

@@ -9,6 +9,7 @@ import { diagnostic, type Diagnostic, isError } from '#selectors/language/diagno
 import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 import { despiteFail, inDependency, otherFiles, outlastsFail, unsetValue } from './chartNotes';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
+import { findHelperCalls } from './helperCalls';
 import {
   CHART_LIMITS,
   ChartError,
@@ -83,7 +84,8 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
     if (chart.isLibrary) return { templates: new Map() };
 
     renderer = new Renderer(request, chart);
-    return { templates: await new ChartCheck(request, chart, renderer).run(), nearby };
+    const check = new ChartCheck(request, chart, renderer);
+    return { templates: await check.run(), helperCalls: findHelperCalls(check.templates), nearby };
   } catch (error) {
     request.signal.throwIfAborted();
 
@@ -107,7 +109,7 @@ interface Result extends RenderedTemplate {
 
 class ChartCheck {
   /** Includes those of subcharts. */
-  private readonly templates: readonly Template[];
+  readonly templates: readonly Template[];
   /** The templates, with a result for each render in which they print something. */
   private readonly results = new Map<Template, Result[]>();
   /** The warning for each template that fails with a switch. */

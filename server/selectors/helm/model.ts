@@ -4,6 +4,7 @@ import { ANY_NAMESPACE } from '#selectors/language/across/places';
 import type { Diagnostic, RelatedPlace } from '#selectors/language/diagnostics';
 import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 import type { FileSummary } from '#selectors/language/manifest/summaries/summary';
+import type { HelperCalls } from './helperCalls';
 
 /** `ms` and `outputBytes` apply to each run of Helm. `renders` counts the sets of values. */
 export const CHART_LIMITS = {
@@ -146,6 +147,7 @@ export interface CheckedChart {
   readonly hasWrongValues?: boolean;
   /** The folders in which its dependencies are looked for. */
   readonly nearby?: readonly string[];
+  readonly helperCalls?: HelperCalls;
   /** By absolute path. */
   readonly templates: ReadonlyMap<string, CheckedTemplate>;
 }
