@@ -171,7 +171,8 @@ function split(key: string): readonly [prefix: string, name: string] {
   return [key.slice(0, slash + 1), key.slice(slash + 1)];
 }
 
-function similarTexts(word: string, texts: readonly string[]): string[] {
+/** The texts that are nearest to a word, the nearest first. */
+export function similarTexts(word: string, texts: readonly string[]): string[] {
   if (word === '' || word.length > MAX_KEY_LENGTH) return [];
   return nearest(word, preselect(word, texts), MAX_SIMILAR);
 }

@@ -1,5 +1,5 @@
 /** Completion of selectors from the objects of the file and the workspace. */
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname, normalize, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
@@ -748,6 +748,100 @@ describe('what an item selects', () => {
     expect(found.shown).toEqual(['dns (as in NetworkPolicy a, shop/a.yaml)']);
     expect(await firstIn(service(' {id: |}'), other)).toBeUndefined();
   });
+});
+
+describe("another selector's label", () => {
+  const asking = (labels: string, name = 'shop'): string =>
+    budget(` {matchLabels: {${labels}}}`, `name: ${name}`);
+  const inShop = (typed: string): string => service(`\n    ${typed}|`, 'name: shop');
+  const workloads = {
+    'app/a.yaml': workload('a', 'app: storefront, engine: pg'),
+    'app/b.yaml': workload('b', 'app: cart'),
+  };
+  const offered = async (typed: string, labels: string) => {
+    const files = { ...workloads, 'app/budget.yaml': asking(labels) };
+    return (await completeAt(inShop(typed), { files })).labels;
+  };
+
+  it.each([
+    ['app: st', 'app: storefrnt', ['storefront']],
+    ['app: storefrn', 'app: storefrnt', ['storefront']],
+    ['eng', 'engnie: pg', ['engine', 'app: storefront, engine: pg']],
+  ])('is not offered after %j if it is the typo %j', async (typed, labels, expected) => {
+    expect(await offered(typed, labels)).toEqual(expected);
+  });
+
+  it('is not offered as a whole selector if it has a typo', async () => {
+    expect((await offered('', 'app: storefrnt')).join()).not.toContain('storefrnt');
+  });
+
+  it.each([
+    ['app: st', 'app: stock', 'stock'],
+    ['app: st', 'app: storefront-2', 'storefront-2'],
+    ['tier: st', 'tier: storefrnt', 'storefrnt'],
+    ['app: store', 'app: store', 'store'],
+  ])('leads after %j if %j is no typo of a real label', async (typed, labels, expected) => {
+    expect((await offered(typed, labels))[0]).toBe(expected);
+  });
+
+  it("is compared with the cluster's labels too", async () => {
+    const stored = storedIn(indexOf([{ labels: { app: 'storefront', engine: 'pg' } }]));
+    const files = { 'app/a.yaml': asking('app: storefrnt'), 'app/b.yaml': asking('engnie: pg') };
+    const labelsAt = async (typed: string) =>
+      (await completeAt(inShop(typed), { files, stored })).labels;
+    expect(await labelsAt('app: st')).toEqual(['storefront']);
+    expect(await labelsAt('eng')).toEqual(['engine']);
+  });
+
+  it('is compared with the standard values of Nodes, but not with their stored ones', async () => {
+    const pod = (labels: string, name: string): string =>
+      `${head('v1', 'Pod', `name: ${name}`)}  nodeSelector: {${labels}}\n`;
+    const files = {
+      'app/a.yaml': pod('kubernetes.io/os: linx', 'a'),
+      'app/b.yaml': pod('size: m5.large', 'b'),
+    };
+    const stored = storedIn(indexOf([{ labels: { size: 'm5.xlarge' } }]));
+    const labelsAt = async (typed: string) =>
+      (await completeAt(pod(`${typed}|`, 'c'), { files, stored })).labels;
+    expect(await labelsAt('kubernetes.io/os: li')).toEqual(['linux']);
+    expect(await labelsAt('size: m5')).toContain('m5.large');
+  });
+
+  it.each([
+    ['app: st', 'app: st', 'storefront'],
+    ['eng', 'eng: pg', 'engine'],
+  ])('is not offered after %j if a second cursor has typed it', async (typed, labels, expected) => {
+    const text = `${asking(labels, 'other')}---\n${inShop(typed)}`;
+    expect((await completeAt(text, { files: workloads })).labels[0]).toBe(expected);
+  });
+
+  it.each([
+    ['app: st', 'app: stock', 'stock'],
+    ['app: st', 'app: stock, st: a', 'stock'],
+    ['app', 'app: app', 'app: app'],
+  ])('is offered after %j from %j in the same file', async (typed, labels, expected) => {
+    const text = `${asking(labels, 'other')}---\n${inShop(typed)}`;
+    expect((await completeAt(text, { files: workloads })).labels).toContain(expected);
+  });
+
+  it("is offered if it is typed whole, and is another object's namespace", async () => {
+    const peer = policy('namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube|}}');
+    const text = `${service(' {app: a}', 'name: b, namespace: kube')}---\n${peer}`;
+    expect((await completeAt(text)).labels[0]).toBe('kube');
+  });
+});
+
+it("names a subchart's own file, as the hover does", () => {
+  const text = service(' {app: }');
+  const [object] = new ManifestFile(DB, {}).analyze().summary!.objects;
+  const index = new ObjectIndex(undefined, () => resolve('/shop'));
+  const objects = [{ ...object!, anyRelease: 'release-name' }];
+  index.set(resolve('/shop/charts/db/templates/pods.yaml'), { objects, editedKeys: [] });
+  const context = new ManifestFile(text, {}).completionContextAt(text.indexOf('app: ') + 5)!;
+  const offers = offeredLabels(context, [{ index, path: resolve('/shop/templates/web.yaml') }]);
+  expect(offers.find((it) => it.text === 'db')?.detail).toBe(
+    `Deployment db, ${normalize('../charts/db/templates/pods.yaml')}`,
+  );
 });
 
 describe("a workload's own labels", () => {
