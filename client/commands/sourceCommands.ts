@@ -5,7 +5,8 @@ import { FailureError } from '#protocol/messages/errors';
 import { commands, views } from '#protocol/names';
 import { withAddress, type SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { askChoice, confirmed } from '../common/notices';
+import { LISTS_SECRETS } from '#protocol/reports/usage';
+import { askChoice, askText, confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
 import { scopeOfRow } from '../explorer/nodes';
 import { refused } from '../lsp/failure';
@@ -51,6 +52,7 @@ export class SourceCommands {
       },
       [commands.showOverview]: (row: unknown) => this.showOverview(row),
       [commands.showUsage]: (row: unknown) => this.showUsage(row),
+      [commands.showNamespaceUsage]: (row: unknown) => this.showNamespaceUsage(row),
       [commands.listContext]: (row: unknown) => this.listContext(row),
       [commands.analyzeContext]: (row: unknown) => this.analyzeContext(row),
       [commands.removeContext]: (row: unknown) => this.unpinContext(row),
@@ -145,6 +147,24 @@ export class SourceCommands {
     const source = await this.openToRead(row, 'Show what fills etcd');
     const scope = scopeOfRow(row, this.services.status.status);
     if (source) await this.services.usage.show(scope ? { ...source, scope } : source);
+  }
+
+  private async showNamespaceUsage(row: unknown): Promise<void> {
+    const title = 'Show what fills a namespace';
+    const source = await this.openToRead(row, title);
+    if (!source) return;
+
+    const { status } = this.services.status;
+    const typed =
+      scopeOfRow(row, status)?.namespace ??
+      (await askText({
+        title: `etcd LIST: ${title}`,
+        prompt: `Namespace to measure. This ${LISTS_SECRETS}.`,
+        value: (status.state === 'connected' && status.defaultNamespace) || '',
+      }));
+    const namespace = typed?.trim();
+    if (namespace)
+      await this.services.usage.show({ ...source, scope: { resource: '', namespace } });
   }
 
   /** The source for a page: that of the row, the open one, or else the one that the user picks. */

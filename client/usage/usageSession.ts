@@ -34,7 +34,7 @@ import type { ObjectDocuments } from '../objects/objectDocuments';
 import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab, type ReportWork } from '../reports/reportSession';
 
-/** A source, or with `scope` one of its resources. */
+/** A source, or with `scope` one of its resources or namespaces. */
 export const UsageSubject = v.intersect([SourceId, record({ scope: v.exactOptional(RowList) })]);
 export type UsageSubject = TypeOf<typeof UsageSubject>;
 
@@ -153,7 +153,11 @@ export class UsageSession extends ReportSession<UsageReport> {
     if (report.bytesToConfirm === undefined || params.scope === undefined) return report;
 
     const name = plainText(connections.nameOf(this.source));
-    const question = `Read all ${scopeText(params.scope)} of ${name}? The API server would send about ${roughBytes(report.bytesToConfirm)}.`;
+    const [scope, size] = [scopeText(params.scope), roughBytes(report.bytesToConfirm)];
+    const question =
+      params.scope.resource === ''
+        ? `Read all objects in ${scope} of ${name}? The API server would send more than ${size}.`
+        : `Read all ${scope} of ${name}? The API server would send about ${size}.`;
     if (!(await confirmed(question, 'Read all'))) throw cancelledFailure('Cancelled.');
 
     return lsp.request('etcdList/usage', { ...params, mayReadLarge: true }, token);
@@ -235,6 +239,8 @@ export class UsageSession extends ReportSession<UsageReport> {
 const titleOf = (scope: RowList | undefined, name: string): string =>
   `What fills ${scope ? scopeText(scope) : 'etcd'}: ${plainText(name)}`;
 
-/** Such as `configmaps in web`. */
-const scopeText = ({ resource, namespace }: RowList): string =>
-  plainText(namespace === '' ? resource : `${resource} in ${namespace}`);
+/** Such as `configmaps in web`, or `namespace web`. */
+function scopeText({ resource, namespace }: RowList): string {
+  if (resource === '') return `namespace ${plainText(namespace)}`;
+  return plainText(namespace === '' ? resource : `${resource} in ${namespace}`);
+}

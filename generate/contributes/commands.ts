@@ -308,6 +308,15 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
       onRow('connections', '1_list', OBJECTS_ROW),
     ],
   },
+  showNamespaceUsage: {
+    title: 'Show what fills a namespace…',
+    icon: 'graph',
+    palette: false,
+    menus: [
+      onRow('connections', '1_read@1', SOURCE_ROW),
+      onRow('connections', '1_list', String.raw`viewItem =~ /^stored.*\.namespace$/`),
+    ],
+  },
   openKubeconfig: {
     title: 'Open kubeconfig…',
     icon: 'file',

@@ -2,7 +2,7 @@
 import { asSentence } from '#common/text/sentences';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import { plainMessage } from '#engine/notices/failureText';
-import { isForbidden } from '#engine/sources/apiServer/client/errors';
+import { isForbidden, UntriedKindsError } from '#engine/sources/apiServer/client/errors';
 import type { EtcdUsage } from '#protocol/reports/etcdUsage';
 import { NOT_COUNTED, type UsageReport } from '#protocol/reports/usage';
 import { etcdReport, hasOtherRoots, readCostText } from '#diagnosis/usage/etcdReport';
@@ -11,6 +11,9 @@ import type { Router } from './router';
 import type { Notify } from './services';
 
 const NO_USAGE = { findings: [], tables: [], notes: [], objects: [], databases: [] } as const;
+
+const LOCKED_OUT =
+  'This account may not list everyday kinds, such as Pods and Services, in this namespace. The other kinds were not tried.';
 
 export function registerUsage(router: Router, notify: Notify): void {
   router.handle('etcdList/usage', async (params, { signal, connection: { source } }) => {
@@ -23,16 +26,35 @@ export function registerUsage(router: Router, notify: Notify): void {
       return reported.then(serverUsagePage, (error: unknown) => {
         // Without /metrics, counting takes a list of each resource, so the user must agree first.
         if (mayCountAll || !isForbidden(error)) throw error;
-        return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
+
+        const offeredNamespace = source.defaultNamespace ?? 'default';
+        return {
+          ...NO_USAGE,
+          verdict: [NOT_COUNTED],
+          hasAlarm: false,
+          offersCount: true,
+          offeredNamespace,
+        };
       });
     }
 
     const confirmLarge = (bytes: number): Promise<void> =>
       mayReadLarge ? Promise.resolve() : Promise.reject(new UnconfirmedError(bytes));
     try {
-      const usage = await source.measureUsage({ signal, isExact, scope, onProgress, confirmLarge });
+      const usage = await source.measureUsage({
+        signal,
+        isExact,
+        scope,
+        onProgress,
+        confirmLarge,
+        triesEveryKind: mayCountAll,
+      });
       return etcdUsagePage(usage, wholeBytes);
     } catch (error) {
+      if (error instanceof UntriedKindsError) {
+        return { ...NO_USAGE, verdict: [LOCKED_OUT], hasAlarm: false, offersCount: true };
+      }
+
       if (!(error instanceof UnconfirmedError)) throw error;
       return { ...NO_USAGE, verdict: [], hasAlarm: false, bytesToConfirm: error.bytes };
     }

@@ -55,6 +55,7 @@ export const commands = {
   runDemoList: 'etcdList.runDemoList',
   showOverview: 'etcdList.showOverview',
   showUsage: 'etcdList.showUsage',
+  showNamespaceUsage: 'etcdList.showNamespaceUsage',
   openKubeconfig: 'etcdList.openKubeconfig',
   removeKubeconfig: 'etcdList.removeKubeconfig',
   listContext: 'etcdList.listContext',

@@ -78,7 +78,7 @@ interface CardProps<F> extends CardOptions<F> {
 
 export function CardView<F extends Finding>(props: CardProps<F>): VNode {
   const { finding, index, buttons, onCopy, selection } = props;
-  const { severity, title, figures, nextStep, summary, evidence, advice } = finding;
+  const { severity, title, figures, facts = [], nextStep, summary, evidence, advice } = finding;
   const id = useId();
   const [isOpen, setOpen] = useState(false);
   const isSelected = selection?.index === index;
@@ -100,6 +100,7 @@ export function CardView<F extends Finding>(props: CardProps<F>): VNode {
         <span class="when">{cellText(whenAndBasis(finding))}</span>
       </div>
       {figures.length > 0 && <p class="figures">{cellText(figures.join(' · '))}</p>}
+      {facts.length > 0 && <p class="figures">{cellText(facts.join(' '))}</p>}
       <div class="next">
         <p>{cellText(nextStep)}</p>
         {buttons?.(finding, index)}

@@ -5,6 +5,7 @@ import type { Advice } from '#protocol/reports/report';
 import {
   remediesOf,
   COUNT_ALL,
+  LISTS_SECRETS,
   type DatabaseSize,
   type UsageAction,
   type UsageReport,
@@ -18,6 +19,7 @@ import { actionOf, ResourceTree, type UsageProps } from './resourceTree';
 
 function UsagePage(page: PageProps<UsageReport, UsageAction>): VNode {
   const { report, isRunning, send } = page;
+  const namespace = report?.offeredNamespace;
   const readAll = !isRunning && report?.unread && (
     <button onClick={() => send({ kind: 'readAll' })}>Read all values…</button>
   );
@@ -29,6 +31,17 @@ function UsagePage(page: PageProps<UsageReport, UsageAction>): VNode {
       refreshLabel="Refresh"
       buttons={readAll}
     >
+      {!isRunning && namespace !== undefined && (
+        <p>
+          <button
+            class="primary"
+            onClick={() => send({ kind: 'measure', list: { resource: '', namespace } })}
+          >
+            Show what fills the namespace {cellText(namespace)}
+          </button>{' '}
+          This {LISTS_SECRETS}.
+        </p>
+      )}
       {!isRunning && report?.offersCount && (
         <button onClick={() => send({ kind: 'countAll' })}>{COUNT_ALL}</button>
       )}
@@ -39,6 +52,7 @@ function UsagePage(page: PageProps<UsageReport, UsageAction>): VNode {
 
 function Body({ report, send }: UsageProps): VNode {
   const { health, verdict, blindSpots = [], tables, databases, notes, hasAlarm, blamed } = report;
+  const { remarks = [], unsized } = report;
   const steps = remediesOf(report);
 
   // Findings on the members may come before the one on what fills etcd.
@@ -64,7 +78,7 @@ function Body({ report, send }: UsageProps): VNode {
       <Paragraphs texts={report.summary ?? []} />
       <HealthLine checks={health} />
       <Cards findings={findings} buttons={(_, index) => index === lead && compare} onCopy={copy} />
-      <Paragraphs texts={[...verdict.slice(1), ...blindSpots]} />
+      <Paragraphs texts={[...verdict.slice(1), ...remarks, ...blindSpots]} />
       {hasQuota && files}
       {hasAlarm && steps.length > 0 && (
         <section class="part">
@@ -79,6 +93,12 @@ function Body({ report, send }: UsageProps): VNode {
         </section>
       )}
       <ResourceTree report={report} send={send} />
+      {unsized && (
+        <p>
+          <button onClick={() => send({ kind: 'measure', list: unsized })}>Measure Secrets</button>{' '}
+          This downloads their values.
+        </p>
+      )}
       {tables.slice(1).map((table) => (
         <section class="part">
           <h2>{table.title}</h2>

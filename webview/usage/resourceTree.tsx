@@ -1,9 +1,11 @@
 /** Resources, their namespaces, and the objects that the report names, each with a bar. */
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { cellText } from '#common/text/escape';
 import type { Cell, Row } from '#protocol/reports/report';
 import {
   isInside,
+  LISTS_SECRETS,
   rowBytes,
   type RowList,
   type UsageAction,
@@ -74,7 +76,8 @@ export function actionOf(
   const name = cells[0]?.text ?? '';
   const { list, measure, object } = item ?? {};
   if (measure) {
-    return { title: `Measure ${name}`, run: () => send({ kind: 'measure', list: measure }) };
+    const cost = measure.resource === 'secrets' ? ', which downloads their values' : '';
+    return { title: `Measure ${name}${cost}`, run: () => send({ kind: 'measure', list: measure }) };
   }
 
   if (list) return { title: `List ${name}`, run: () => send({ kind: 'list', list }) };
@@ -129,6 +132,21 @@ export function ResourceTree({ report, send }: UsageProps): VNode | null {
     );
   };
 
+  // In a report on one namespace, the resources themselves have that namespace.
+  const namespaceButton = (row: UsageRow): VNode | undefined => {
+    const namespace = row.item?.scope?.namespace;
+    if (!namespace || table.rows.includes(row)) return undefined;
+
+    return (
+      <button
+        title={`Show what fills the namespace ${cellText(namespace)}. This ${LISTS_SECRETS}.`}
+        onClick={() => send({ kind: 'measure', list: { resource: '', namespace } })}
+      >
+        Whole namespace
+      </button>
+    );
+  };
+
   const isMostlyHistory = bars[0] !== undefined && bars[0].history > bars[0].live;
   const hasSizes = !bars.some(({ isCount }) => isCount);
   const liveColumn = hasSizes ? COLUMN.size : COLUMN.objects;
@@ -145,6 +163,7 @@ export function ResourceTree({ report, send }: UsageProps): VNode | null {
         rankedColumn={isMostlyHistory ? COLUMN.history : liveColumn}
         firstRows={FIRST_ROWS}
         bar={bar}
+        buttons={namespaceButton}
         action={(row) => actionOf(row, send)}
         startsOpen={(row) => isOnlyResource(row) || isBlamed(row)}
         onOpen={({ item }) => {

@@ -225,6 +225,9 @@ export const usageHelp: HelpText = {
   # Without access to etcd: ask the API server of a kubeconfig context
   etcd-list usage --context prod
 
+  # Find what fills one namespace; lists every kind, and Secrets' metadata
+  etcd-list usage -n web --context prod
+
   # Measure one of its resources, by namespace and owner
   etcd-list usage configmaps --context prod
 

@@ -6,6 +6,7 @@ import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/serv
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
 import { lacksPermission, LockedOutError } from '#engine/sources/apiServer/client/errors';
 import type { Source } from '#engine/sources/source';
+import { LISTS_SECRETS } from '#protocol/reports/usage';
 import { serverReport } from '#diagnosis/usage/serverReport';
 import {
   describeCountedNamespace,
@@ -97,8 +98,8 @@ function lockedOutFailure(cause: LockedOutError, source: Source, context: Contex
 
   // No role helps if a gateway blocks the metrics.
   const role = lacksPermission(cause) ? ` This account needs ${ruleText('/metrics')}.` : '';
-  const words = ['usage', 'configmaps', '-n', source.defaultNamespace ?? 'NAMESPACE'];
-  const measureOne = `To measure one resource in your namespace, run: ${sameSourceCommand(words, context)}`;
+  const words = ['usage', '-n', source.defaultNamespace ?? 'NAMESPACE'];
+  const measureOne = `To see what fills your namespace (this ${LISTS_SECRETS}), run: ${sameSourceCommand(words, context)}`;
   return failure(`${refusal}.${role} ${tryAll}\n${measureOne}`, { cause });
 }
 

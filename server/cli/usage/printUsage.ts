@@ -7,12 +7,18 @@ import { printReport } from '#protocol/reportLayout/printReport';
 export function printUsage(report: UsageReport, isVerbose = false, width = LINE_WIDTH): string {
   const notes = closingLines(report);
   if (report.unread) notes.push(`${notes.pop() ?? ''} --exact reads all values.`);
-  const summary = (report.summary ?? []).flatMap((text) => wrapText(cellText(text), '', '', width));
+  const linesOf = (texts: readonly string[] = []): string[] =>
+    texts.flatMap((text) => wrapText(cellText(text), '', '', width));
   const rest = printReport(
     { ...report, notes },
-    { isVerbose, width, showMore: '--top=10 shows more, --top=0 all' },
+    {
+      isVerbose,
+      width,
+      sections: [linesOf(report.remarks)],
+      showMore: '--top=10 shows more, --top=0 all',
+    },
   );
-  return [...summary, rest].join('\n');
+  return [...linesOf(report.summary), rest].join('\n');
 }
 
 const closingLines = ({ databases, notes }: UsageReport): string[] => [

@@ -41,7 +41,10 @@ function usagePart(
     question: 'usage',
     status,
     verdict: [sentences.join(' ')],
-    findings: sortBySeverity(report.findings).slice(0, MAX_FINDINGS),
+    // The facts are in the full report.
+    findings: sortBySeverity(report.findings)
+      .slice(0, MAX_FINDINGS)
+      .map(({ facts: _facts, ...finding }) => finding),
     bars: resourceBars(report),
     tables: report.tables.slice(0, 1).map((table) => ({
       ...table,

@@ -11,7 +11,7 @@ import { sizeCell } from './etcdTables';
 export function describeResource(usage: EtcdUsage): string[] {
   const { resources, groups, largestObjects, isNarrowed } = usage;
   const [resource] = resources;
-  const isWhole = !usage.isDamaged && !usage.cut;
+  const isWhole = !usage.isDamaged && !usage.cut && !usage.kinds;
   if (resource === undefined || !isNarrowed || !isWhole || groups.length !== 1) return [];
 
   const [kind, noun] = isPrefix(resource) ? ['prefix', 'key'] : ['resource', 'object'];

@@ -7,6 +7,7 @@ import {
   type FamilyTotals,
   type GroupTotals,
   type HelmTotals,
+  type KeyTotals,
   type ObjectSum,
   type RewrittenObject,
 } from '#protocol/reports/etcdUsage';
@@ -16,6 +17,7 @@ export type UsageCause = { readonly bytes: number } & (
   | { readonly kind: 'largeObjects'; readonly group: GroupTotals; readonly sum: ObjectSum }
   | { readonly kind: 'family'; readonly family: FamilyTotals | HelmTotals }
   | { readonly kind: 'namespace' | 'outsideRoot'; readonly group: GroupTotals }
+  | { readonly kind: 'finished'; readonly group: GroupTotals }
   | ManyHistories
   | { readonly kind: 'freeSpace' | 'unknown'; readonly database: DatabaseUsage }
 );
@@ -51,6 +53,8 @@ const MIN_REVISIONS_EACH = 5;
 /** One release with this share of Helm's revisions is the cause by itself. */
 const MAIN_RELEASE_SHARE = 0.7;
 export const MIN_FLOOD = 1000;
+/** So many objects are a pile-up, however small they are. */
+export const MIN_PILE = 100;
 export const MIN_FREE_SHARE = 0.4;
 /** Pages are partly empty, so data may take up to this many times its bytes. */
 const MAX_PAGE_OVERHEAD = 2.2;
@@ -59,6 +63,33 @@ const USUAL_PAGE_OVERHEAD = 1.3;
 /** What a healthy control plane writes all the time. */
 const ROUTINE =
   /^(?:leases|endpointslices|replicasets|deployments|daemonsets|statefulsets|jobs|cronjobs|clusterroles|flowschemas|apiservices)\.|^(?:nodes|endpoints|events|pods|compact_rev_key)$|\/(?:masterleases|peerserverleases|ranges)\//;
+
+/** Finds the Helm releases with many revisions of unknown size, the most revisions first. */
+export function findUnsizedReleases(usage: EtcdUsage): UsageCause[] {
+  return unsizedFamilies(usage)
+    .filter(({ kind }) => kind === 'helm')
+    .map((family) => ({ kind: 'family', bytes: 0, family }));
+}
+
+/** The families of unknown size that have many objects, the most first. */
+export const unsizedFamilies = ({ families }: EtcdUsage): FamilyTotals[] =>
+  families
+    .filter(({ isUnsized, live }) => isUnsized && live.objects >= MIN_HELM_REVISIONS)
+    .sort((a, b) => b.live.objects - a.live.objects);
+
+export const countLeftOver = ({ life }: KeyTotals): number => life?.leftOver ?? 0;
+
+/** Finds the namespaces with many finished Jobs or Pods that have neither an owner nor a TTL, the most first. */
+export function findFinished({ isNarrowed, namespaces }: EtcdUsage): UsageCause[] {
+  if (!isNarrowed) return [];
+
+  return namespaces
+    .filter(
+      ({ life }) => life && life.leftOver >= MIN_PILE && life.leftOverExamples >= MIN_EXAMPLES,
+    )
+    .sort((a, b) => countLeftOver(b) - countLeftOver(a))
+    .map((group) => ({ kind: 'finished', bytes: 0, group }));
+}
 
 /** Finds what fills etcd, the most bytes first. */
 export function findCauses(usage: EtcdUsage): UsageCause[] {
@@ -168,7 +199,7 @@ function currentObjects(usage: EtcdUsage, group: GroupTotals): UsageCause[] {
 
   const found = [...manyReleases(usage), ...families]
     .filter((family) => family.resource === resource && isBacked(family.live))
-    .filter((family) => has(family.live.bytes, familyShare(family)))
+    .filter((family) => has(piledBytes(family), familyShare(family)))
     .map((family) => ({ kind: 'family' as const, bytes: family.live.bytes, family }));
   const large = [group.huge, group.large]
     .filter(isBacked)
@@ -202,6 +233,10 @@ function manyReleases({ helm = [], families }: EtcdUsage): HelmTotals[] {
     return !hasMain && revisionsEach >= MIN_REVISIONS_EACH;
   });
 }
+
+/** A family's bytes without its unfinished Pods that have an owner, which are the workload itself. */
+const piledBytes = ({ live, life }: FamilyTotals): number =>
+  live.bytes * (1 - (life?.working ?? 0) / live.objects);
 
 const isBacked = ({ examples, objects }: ObjectSum): boolean =>
   examples >= Math.min(MIN_EXAMPLES, objects);

@@ -88,10 +88,11 @@ function leadingRows(usage: ServerUsage, top: number | undefined): ReportedResou
     (top ?? SHOWN.all) - sized.length,
     Math.min(top ?? Infinity, SHOWN.unsized),
   );
+  const uncounted = rows.filter((row) => isUncounted(row) && !sized.includes(row));
   return [
     ...sized,
     ...unsized.filter(({ resource }, i) => i < room || resource === 'events'),
-    ...rows.filter(isUncounted).slice(0, Math.max(top ?? 0, SHOWN.uncounted)),
+    ...uncounted.slice(0, Math.max(top ?? 0, SHOWN.uncounted)),
   ];
 }
 

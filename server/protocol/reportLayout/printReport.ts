@@ -94,7 +94,7 @@ export const healthLines = (health: readonly HealthCheck[], width = LINE_WIDTH):
   );
 
 function cardLines(card: Card, width: number): string[] {
-  const { severity, title, figures, nextStep } = card;
+  const { severity, title, figures, facts = [], nextStep } = card;
   const head = wrapped(title, width, `${MARKS[severity].sign} `, '  ');
   const [last = '', when] = [head.pop(), cellText(whenAndBasis(card))];
   const room = width - textWidth(last) - textWidth(when);
@@ -102,6 +102,7 @@ function cardLines(card: Card, width: number): string[] {
     ...head,
     ...(room >= GAP ? [last + ' '.repeat(room) + when] : [last, `  ${when}`]),
     ...packed(figures, ' · ', '  ', width),
+    ...facts.flatMap((fact) => wrapped(fact, width, '  ')),
     ...(nextStep === '' ? [] : wrapped(nextStep, width, '  → ', '    ')),
   ];
 }

@@ -38,6 +38,8 @@ export interface Card {
   readonly basis: Basis;
   /** At most `MAX_FIGURES`, such as `88 % of the load`. */
   readonly figures: readonly string[];
+  /** Sentences that follow the figures. */
+  readonly facts?: readonly string[];
   /** What to do next, as one short sentence. Empty if there is nothing to do. */
   readonly nextStep: string;
 }

@@ -24,6 +24,9 @@ export const COUNT_ALL = 'Count by listing every resource, including Secrets';
 export const NOT_COUNTED =
   "This account may not read /metrics, so nothing is counted yet. Counting sends a list of one object for each resource, which the cluster's audit log may record. To measure only one resource, choose Show what fills etcd on its row in the side bar.";
 
+/** Every offer of a namespace's report says this. */
+export const LISTS_SECRETS = "lists every kind, and Secrets' metadata";
+
 export const UsageParams = record({
   /** Chosen by the caller; progress carries it. */
   runId: text(200),
@@ -92,6 +95,8 @@ export const remediesOf = ({ findings }: Pick<Report, 'findings'>): Advice[] =>
 export interface UsageReport extends Report {
   /** Comes before the findings: the count and size of the one resource that was measured. */
   readonly summary?: readonly string[];
+  /** Sentences that follow all findings, since they are about none of them. */
+  readonly remarks?: readonly string[];
   /** The first table has the resources. */
   readonly tables: readonly Table<UsageItem>[];
   /** The largest and the most rewritten, with the columns of the resources. */
@@ -104,6 +109,10 @@ export interface UsageReport extends Report {
   readonly unread?: { readonly keys: number; readonly bytes: number } | undefined;
   /** The page shows the button `COUNT_ALL`. */
   readonly offersCount?: boolean;
+  /** The page offers the report on this namespace, since the account may not read /metrics. */
+  readonly offeredNamespace?: string;
+  /** The Secrets that were only counted. Their own report downloads their values. */
+  readonly unsized?: RowList;
   /** Nothing was measured, since the API server would send about this much. Ask the user first. */
   readonly bytesToConfirm?: number;
   /** Added by the extension. */

@@ -175,7 +175,6 @@ describe('advice on a context', () => {
   it.each([
     ['resources secrets', 'resources prints a table of all resources: leave out the resource'],
     ['resources -o json', 'resources prints a table of all resources: leave out -o json'],
-    ['usage -n a', 'on a context, --namespace needs a resource, such as "usage configmaps"'],
   ])('names only what the user typed in %s', async (line, text) => {
     const { code, stderr } = await runCommand([...line.split(' '), '--context=prod']);
     expect([code, stderr]).toEqual([2, `error: ${text}\n`]);

@@ -51,8 +51,10 @@ it.each([
   },
 );
 
-it('usage offers a tenant to measure one resource', async () => {
-  expect((await run('usage')).shown).toContain('run: etcd-list usage configmaps -n NAMESPACE');
+it('usage offers a tenant to measure their namespace', async () => {
+  expect((await run('usage')).shown).toContain(
+    "Secrets' metadata), run: etcd-list usage -n NAMESPACE",
+  );
 });
 
 it('overview does not say that the resources it never tried are refused', async () => {

@@ -185,6 +185,11 @@ it('shows Events and unknown counts beyond --top', async () => {
   expect((await read(lines, '-o', 'csv')).printed).toContain('\r\nnodes,,\r\n');
 });
 
+it('shows a resource with a size but no count once', async () => {
+  const { printed } = await read([size('secrets', 9e7), size('pods', 4e7), count('nodes', -1)]);
+  expect(printed.match(/^(secrets|pods|nodes)(?= )/gm)).toEqual(['secrets', 'pods', 'nodes']);
+});
+
 it('shows the large resources, then those of unknown size, and folds the tiny ones', async () => {
   const tiny = Array.from({ length: 20 }, (_, i) => [count(`t${i}`, 1), size(`t${i}`, 100)]).flat();
   const { printed } = await read([

@@ -161,7 +161,7 @@ describe('on etcd', () => {
     const usage = await onEtcdWith([['secrets/yard/a', value]]);
     const printed = await usage.text('usage secrets');
     expect(printed).toContain(
-      'The field metadata.annotations takes about 80 % of the secrets as JSON.',
+      'The field metadata.annotations takes about 80 % of Secret yard/a as JSON.',
     );
     expect(printed).not.toContain('private');
   });

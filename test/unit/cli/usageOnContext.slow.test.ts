@@ -62,7 +62,7 @@ describe('on a context', () => {
     expect(text).toMatch(
       /^The resource configmaps has 31 objects in 2 namespaces, with [\d.]+ kB of JSON. The largest is ConfigMap south\/atlas, with 50.1 kB./,
     );
-    expect(text).toMatch(/NEWEST owned by Ledger open in north 30 .* ago/);
+    expect(text).toMatch(/NEWEST WRITER owned by Ledger open in north 30 .* ago/);
     expect(text).not.toContain('HISTORY');
     expect(stderr).toContain('read 31 objects');
   });
@@ -127,6 +127,33 @@ describe('on a context', () => {
     expect((await runCommand(['usage', '--metrics=-'], { input })).stdout).toContain(command);
     const json = await runCommand(['usage', '--metrics=-', '-ojson'], { input });
     expect(json.stderr).toContain(command);
+  });
+});
+
+describe('explain', () => {
+  const explain = async (count: number, kind: string, ...words: string[]) => {
+    const objects = Array.from({ length: count }, (_, i) => ({
+      ...configMap('north', `c${i}`, 1),
+      kind,
+    }));
+    const { kubeconfig } = await cluster(objects);
+    const request = `GET /api/v1/namespaces/north/${kind.toLowerCase()}s`;
+    return (await runCommand(['explain', request, `--kubeconfig=${kubeconfig}`, ...words])).stdout;
+  };
+
+  it('leads to usage from 300 counted objects, and warns of the values of Secrets', async () => {
+    expect(await explain(300, 'ConfigMap')).toMatch(
+      /these objects, run: etcd-list usage configmaps -n north --kubeconfig/,
+    );
+    expect(await explain(300, 'Secret', '-ojson')).toContain(
+      "Secrets' values), run: etcd-list usage secrets -n north",
+    );
+  });
+
+  it('does not for fewer objects, or for a count that the user typed', async () => {
+    expect(await explain(299, 'ConfigMap')).not.toContain('etcd-list usage');
+    const typed = await runCommand(['explain', 'GET /api/v1/pods', '--keys=5000']);
+    expect([typed.code, typed.stdout.includes('etcd-list usage')]).toEqual([0, false]);
   });
 });
 

@@ -126,6 +126,22 @@ describe.skipIf(noBrowser)('the usage page', () => {
     await expect.poll(lastSent).toEqual({ kind: 'countAll' });
   });
 
+  it('offers a namespace and its Secrets, and says what each reads of Secrets', async () => {
+    const unsized = { resource: 'secrets', namespace: 'ops' };
+    const { page, lastSent } = await open({ ...reported, offeredNamespace: 'ops', unsized });
+    await page.getByText("Secrets' metadata").getByRole('button').click();
+    await expect.poll(lastSent).toEqual({ kind: 'measure', list: { ...unsized, resource: '' } });
+    await page.getByText('downloads their values').getByRole('button').click();
+    await expect.poll(lastSent).toEqual({ kind: 'measure', list: unsized });
+  });
+
+  it("opens the report of a whole namespace from that namespace's row", async () => {
+    const { page, lastSent } = await open(full);
+    await page.getByRole('button', { name: 'Whole namespace' }).click();
+    const list = { resource: '', namespace: 'ops' };
+    await expect.poll(lastSent).toEqual({ kind: 'measure', list });
+  });
+
   it.each([
     ['full', full],
     ['context', reported],

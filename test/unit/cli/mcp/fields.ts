@@ -12,7 +12,7 @@ const CARD = 'severity title when basis figures nextStep';
 const SIZES = 'objects bytes marginBytes averageBytes largestBytes historyBytes';
 const COUNTS =
   'requests writes throttled refused unfinished load seconds etcdReads etcdKeys etcdBytes sentBytes scanned';
-const LARGEST_FIELD = 'field share managers';
+const LARGEST_FIELD = 'field share managers mostlyIn';
 const POSITION = 'line column';
 const INFORMER = 'form bytesPerObject bytes';
 
@@ -55,11 +55,12 @@ export const FIELDS = {
     'snapshot.damage': 'why',
     alarms: 'alarm memberId',
     history: 'bytes deletedBytes exact',
-    largestObjects: 'key resource namespace name bytes owner',
+    largestObjects: 'key resource namespace name bytes owner largestField',
+    'largestObjects.largestField': LARGEST_FIELD,
     // `fields` has the names of the fields that change, not their values.
     mostRewritten: 'key resource namespace name writes bytes deleted writer fields revisions',
     families: `kind name resource namespace objects bytes historyBytes deletedObjects exact writer
-      involvedObject largestField`,
+      involvedObject largestField withoutOwner finished`,
     'families.largestField': LARGEST_FIELD,
     outside: 'prefix keys bytes historyBytes exact',
     health: HEALTH,

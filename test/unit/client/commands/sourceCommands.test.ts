@@ -8,9 +8,10 @@ import { connected } from '../support';
 
 const confirmed = vi.hoisted(() => vi.fn());
 const askChoice = vi.hoisted(() => vi.fn());
+const askText = vi.hoisted(() => vi.fn());
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
-vi.mock('#client/common/notices', () => ({ askChoice, confirmed }));
+vi.mock('#client/common/notices', () => ({ askChoice, askText, confirmed }));
 
 const FILE = '/downloads/shop.yaml';
 
@@ -132,6 +133,18 @@ it('shows what fills etcd for the objects of a row', async () => {
   const scope = { resource: 'pods', namespace: 'web' };
   await handlers[commands.showUsage]({ kind: 'namespace', source, ...scope });
   expect(usage.show.mock.calls).toEqual([[{ ...source, scope }]]);
+});
+
+it('shows what fills the namespace of a row, or else the one that the user types', async () => {
+  const { usage, handlers } = setup();
+  const source = { kind: 'etcd', id: 'prod' };
+  const show = handlers[commands.showNamespaceUsage];
+  askText.mockResolvedValueOnce(undefined).mockResolvedValueOnce(' shop ');
+  await show({ kind: 'namespace', source, resource: 'pods', namespace: 'web' });
+  await show({ source });
+  await show({ source });
+  const pageOf = (namespace: string) => [{ ...source, scope: { resource: '', namespace } }];
+  expect(usage.show.mock.calls).toEqual([pageOf('web'), pageOf('shop')]);
 });
 
 it('connects to nothing for a report if the user picks no source', async () => {

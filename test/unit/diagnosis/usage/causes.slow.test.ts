@@ -266,6 +266,7 @@ describe('the writer', () => {
     expect(verdict.sentences).toEqual([
       expect.stringMatching(/named r-\* .* kB on average, written by many\.$/),
       expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
+      'These 2,007 configmaps have no owner.',
       'The field data.blob takes about 98 % of the configmaps (named r-*) as JSON.',
       'The field data.blob takes about 100 % of the large configmaps as JSON.',
     ]);

@@ -52,8 +52,7 @@ async function measure(
   for (const history of histories) totals.addHistory(history);
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: ({ isDeleted }) => Promise.resolve(isDeleted ? {} : { writer: 'kneader' }),
-    findMainAuthor: () => Promise.resolve(undefined),
-    measureFields: () => Promise.resolve([]),
+    inspectExample: () => Promise.resolve(undefined),
   });
   const resources = breakdown.groups.map(({ resource, live }) =>
     resourceUsage(resource, live.bytes),

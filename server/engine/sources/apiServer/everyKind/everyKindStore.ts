@@ -154,7 +154,8 @@ export class EveryKindStore implements PageStore<StoredValue> {
   ): Promise<Reason | undefined> {
     if (this.matches > this.maxRows) return { why: 'limit' };
 
-    const lacksContent = this.wanted.metadataOnly !== true && !this.reader.isWhole(kind);
+    const { metadataOnly = false, countsSecrets = false } = this.wanted;
+    const lacksContent = !metadataOnly && !countsSecrets && !this.reader.isWhole(kind);
     this.report(false);
     try {
       for await (const { items } of ahead.pagesOf(kind)) {

@@ -1,0 +1,28 @@
+/** Reads whether a Job or a Pod has finished. */
+import type { FieldStep, ObjectFields } from './objectFields';
+
+/** `expiring`: it has finished, and its `ttlSecondsAfterFinished` will remove it. */
+export type RunState = 'unfinished' | 'finished' | 'expiring';
+
+const SPEC: FieldStep = ['spec', 2];
+const STATUS: FieldStep = ['status', 3];
+const PHASE: readonly FieldStep[] = [STATUS, ['phase', 1]];
+
+function podState({ text }: ObjectFields): RunState {
+  const phase = text(PHASE);
+  return phase === 'Succeeded' || phase === 'Failed' ? 'finished' : 'unfinished';
+}
+
+function jobState({ items, hasNumber }: ObjectFields): RunState {
+  const endsJob = ({ text }: ObjectFields): boolean =>
+    ['Complete', 'Failed'].includes(text([['type', 1]])) && text([['status', 2]]) === 'True';
+  if (!items([STATUS], ['conditions', 1]).some(endsJob)) return 'unfinished';
+
+  return hasNumber([SPEC], ['ttlSecondsAfterFinished', 8]) ? 'expiring' : 'finished';
+}
+
+/** By resource. The functions throw `DecodeError`. */
+export const RUN_STATE_READERS: ReadonlyMap<string, (fields: ObjectFields) => RunState> = new Map([
+  ['pods', podState],
+  ['jobs.batch', jobState],
+]);

@@ -1,0 +1,289 @@
+/** `usage -n NAMESPACE` on a context: every kind feeds one report. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it, vi } from 'vitest';
+import type { Context } from '#cli/context';
+import { confirmLargeNamespace } from '#cli/sources/confirmFullRead';
+import type { UsageDocument } from '#cli/usage/etcdFormats';
+import { systemClock } from '#common/time/clock';
+import type { KindsServer } from '#engine/sources/apiServer/everyKind/everyKindStore';
+import { namespaceUsage } from '#engine/sources/usage/namespaceUsage';
+import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
+import { object, type KubeJson } from '#test/objects/kubeObjects';
+import { runCommand } from '#test/processes/inProcess';
+import { useServer } from '#test/processes/lspClient';
+import { askTool } from './mcp/ask';
+
+const many = (length: number, each: (i: number) => KubeJson): KubeJson[] =>
+  Array.from({ length }, (_, i) => each(i));
+const writtenBy = (manager: string) => ({ managedFields: [{ manager }] });
+const secret = (name: string, metadata = {}): KubeJson => ({
+  ...object('v1 Secret', name, undefined, metadata),
+  data: { password: 'cGx1bS1rZXR0bGU' },
+});
+const release = (name: string, revisions: number): KubeJson[] =>
+  many(revisions, (i) => secret(`sh.helm.release.v1.${name}.v${i + 1}`, writtenBy('Helm')));
+const ledgers = (count: number, kB: number): KubeJson[] =>
+  many(count, (i) =>
+    object(
+      'red.example.com/v1 Ledger',
+      `day-${i}`,
+      { text: 'x'.repeat(1000 * kB) },
+      writtenBy('clerk'),
+    ),
+  );
+const SMALL = [object('v1 ConfigMap', 'settings'), object('v1 Service', 'web')];
+const FORBIDDEN = refusal(403, 'Forbidden');
+
+const answering =
+  (path: RegExp, reply = FORBIDDEN): Override =>
+  ({ pathname, search }) =>
+    path.test(pathname + search) ? reply : undefined;
+
+async function cluster(objects: KubeJson[], override?: Override) {
+  const server = await startKindsCluster(objects, override, ['x.example.com/v1 Gauge unwatched']);
+  const flag = `--kubeconfig=${server.kubeconfig}`;
+  const usage = async (...words: string[]) => {
+    const result = await runCommand(['usage', '-n', 'shop', ...words, flag]);
+    return { ...result, text: result.stdout.replace(/\s+/g, ' ') };
+  };
+  const json = async () => JSON.parse((await usage('-ojson')).stdout) as UsageDocument;
+  return { ...server, flag, usage, json };
+}
+
+describe('what is read', () => {
+  it('counts each object of the namespace once, and lists only the metadata of Secrets', async () => {
+    const others = [
+      object('v1 Event', 'web.1'),
+      object('events.k8s.io/v1 Event', 'web.1'),
+      object('v1 ConfigMap', 'far', {}, { namespace: 'dock' }),
+    ];
+    const { json, lists } = await cluster([...SMALL, ...others, ...ledgers(25, 1), secret('a')]);
+    const { resources, total, exact, read } = await json();
+    expect(Object.fromEntries(resources.map((it) => [it.resource, it.objects]))).toEqual({
+      'ledgers.red.example.com': 25,
+      configmaps: 1,
+      services: 1,
+      events: 1,
+      secrets: 1,
+    });
+    expect([total.objects, total.unsizedObjects, read.keys, exact]).toEqual([29, 1, 29, false]);
+    expect(total.averageBytes).toBe(Math.round(total.bytes / 28));
+    expect(lists.filter(({ isWhole }) => !isWhole).map(({ name }) => name)).toEqual(['secrets']);
+  });
+
+  it('is exact without Secrets and gaps, and then says nothing of either', async () => {
+    const { json, usage } = await cluster(SMALL);
+    expect((await json()).exact).toBe(true);
+    const { text, stderr, code } = await usage();
+    expect(text).toMatch(
+      /^The namespace shop has 2 objects with \d+ B of JSON\. Nothing stands out among the objects that were measured\. .* of the data read \(/,
+    );
+    expect(text + stderr).not.toMatch(/Secrets|altogether|not fully/);
+    expect(code).toBe(0);
+  });
+
+  it('says that an empty namespace does not exist', async () => {
+    const { flag } = await cluster([]);
+    const { stdout } = await runCommand(['usage', '-n', 'shpo', flag]);
+    expect(stdout).toMatch(/^No objects were found\.\s+The namespace shpo does not exist\./);
+  });
+});
+
+describe('Secrets', () => {
+  it('have an unknown size in every format, and shares say that they leave them out', async () => {
+    const { usage, json } = await cluster([...ledgers(6, 1), ...release('gate', 20)]);
+    const { text, stderr } = await usage('--top=1');
+    expect(text).toMatch(
+      /^The namespace shop has 6 objects with \S+ kB of JSON, and 20 Secrets of unknown size\./,
+    );
+    expect(text).toMatch(/Resources \(shares leave out Secrets\):.* secrets 20 – – – –/);
+    expect(text).toMatch(/Helm release gate 20 – /);
+    expect(stderr).toMatch(/downloads their values, run: etcd-list usage secrets -n shop /);
+    expect((await usage('-ocsv')).stdout).toMatch(/^secrets,shop,20,,,,,\r?$/m);
+    const { resources, families, largestObjects } = await json();
+    expect(resources.at(-1)).toMatchObject({
+      resource: 'secrets',
+      bytes: null,
+      largestBytes: null,
+    });
+    expect(families.at(-1)).toMatchObject({ objects: 20, bytes: null, writer: 'Helm' });
+    expect(largestObjects.map(({ resource }) => resource)).not.toContain('secrets');
+  });
+
+  it('give a Helm release with 20 revisions its card, before the cards by size', async () => {
+    const tokens = many(30, (i) => secret(`token-${i}`));
+    const releases = [...release('gate', 20), ...release('cart', 19), ...release('till', 21)];
+    const { json, usage } = await cluster([...ledgers(30, 40), ...releases, ...tokens]);
+    expect((await json()).findings).toMatchObject([
+      { title: 'Helm release till in shop keeps many revisions' },
+      {
+        figures: ['20 secrets of unknown size', 'written by Helm'],
+        summary: 'The revisions of Helm release gate in shop are 20 secrets of unknown size.',
+      },
+      {
+        title: 'ledgers named day-* pile up in shop',
+        figures: expect.arrayContaining([
+          '100 % of the data read, without Secrets (1.2 MB)',
+        ]) as string[],
+      },
+    ]);
+    const { text } = await usage();
+    expect(text).toContain('named token-* 30 –');
+    expect(text).not.toContain('cart');
+    expect((await usage('--top=0')).text).toContain('Helm release cart 19');
+  });
+
+  it('are not called the largest part if they are all there is', async () => {
+    const { usage } = await cluster([secret('a')]);
+    expect((await usage()).text).toMatch(
+      /^The namespace shop has 1 Secret of unknown size\. Only Secrets were found/,
+    );
+  });
+});
+
+describe('a kind that cannot be read', () => {
+  it('is a named blind spot if the role forbids it', async () => {
+    const { usage, json } = await cluster(SMALL, answering(/\/secrets\?/));
+    const { text, code } = await usage();
+    expect(text).toMatch(/^The namespace shop has at least 2 objects.* Forbidden: secrets\./);
+    expect(code).toBe(0);
+    expect(await json()).toMatchObject({ exact: false, kinds: { gaps: [{ kinds: ['secrets'] }] } });
+    expect((await usage('-ocsv')).stderr).toContain('Forbidden: secrets');
+  });
+
+  it('is named with --verbose, however many there are', async () => {
+    const { usage } = await cluster(SMALL, answering(/\/(secrets|events|podtemplates|ledgers)\?/));
+    expect((await usage()).text).not.toContain('ledgers.red');
+    expect((await usage('--verbose')).text).toMatch(
+      /ledgers\.red.*cannot be watched: gauges/,
+    );
+  });
+
+  it('gives code 1 after the report if it fails, and its objects are not said to have no owner', async () => {
+    const lastPage = answering(/ledgers\?.*continue=60/, refusal(500, 'InternalError'));
+    const { usage } = await cluster(ledgers(61, 20), lastPage);
+    const { text, code, stderr } = await usage();
+    expect(text).toMatch(/at least 60 objects.*pile up.*Failed: ledgers\.red/);
+    expect(text).not.toContain('no owner');
+    expect([code, stderr]).toEqual([1, expect.stringContaining('the report is incomplete')]);
+  });
+
+  it('stops a locked-out role after the everyday kinds, unless --yes is given', async () => {
+    const { usage, lists } = await cluster(
+      ledgers(1, 1),
+      answering(/^\/(api\/v1|apis\/apps\/v1)\/namespaces/),
+    );
+    expect(await usage()).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('To try them, add --yes') as string,
+    });
+    expect(lists.map(({ name }) => name)).not.toContain('secrets');
+    expect(await usage('--yes')).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('at least 1 object') as string,
+    });
+  });
+
+  it('keeps an empty report from saying that there are no objects', async () => {
+    const { usage } = await cluster([], answering(/\/secrets\?/));
+    expect((await usage()).text).toMatch(/^No objects were found in the kinds that were read/);
+  });
+});
+
+describe('a large namespace', () => {
+  async function measure(maxBytes: number, confirmLarge: () => Promise<void>) {
+    const { kubeconfig, lists } = await startKindsCluster(ledgers(70, 1));
+    const url = /http:\/\/[\d.:]+/.exec(readFileSync(kubeconfig, 'utf8'))?.[0] ?? '';
+    const server: KindsServer = {
+      async *get(path) {
+        yield await (await fetch(url + path)).text();
+      },
+      clock: systemClock,
+      contextNamespace: undefined,
+      hasUsersTimeout: false,
+    };
+    const onProgress = vi.fn();
+    const request = {
+      signal: new AbortController().signal,
+      isExact: false,
+      onProgress,
+      confirmLarge,
+      maxBytes,
+    };
+    const usage = await namespaceUsage(server, 'shop', request).catch((error: unknown) => error);
+    return { usage, onProgress, pages: lists.filter(({ name }) => name.includes('red')).length };
+  }
+
+  it.each([
+    [10_000, 1],
+    [1_000_000, 0],
+  ])('above %i bytes is read after %i question', async (maxBytes, questions) => {
+    const confirm = vi.fn(() => Promise.resolve());
+    const { usage, onProgress } = await measure(maxBytes, confirm);
+    expect(usage).toMatchObject({ total: { keys: 70 } });
+    expect(confirm).toHaveBeenCalledTimes(questions);
+    expect(onProgress).toHaveBeenCalledWith('shop', 0, 0);
+    expect(onProgress).toHaveBeenLastCalledWith('shop (9 of 9 kinds done)', 70, expect.any(Number));
+  });
+
+  it('gets no further request after a no', async () => {
+    const no = new Error('no');
+    expect(await measure(10_000, () => Promise.reject(no))).toMatchObject({ usage: no, pages: 1 });
+  });
+
+  it('is read on only after a yes in a terminal', async () => {
+    const notes = { clearStatus: () => undefined };
+    const ask = (confirm?: () => Promise<boolean>) =>
+      confirmLargeNamespace(300e6, { notes, confirm } as unknown as Context);
+    await expect(ask(() => Promise.resolve(true))).resolves.toBeUndefined();
+    await expect(ask(() => Promise.resolve(false))).rejects.toThrow('stopped before all objects');
+    await expect(ask()).rejects.toThrow('use --yes');
+  });
+});
+
+it('lists nothing for MCP, and gives the user the command', async () => {
+  const { flag, lists } = await cluster(SMALL);
+  const { text, isError } = await askTool({ tool: 'usage', input: { namespace: 'shop' } }, [flag]);
+  expect(text).toMatch(/Secrets' metadata, so only the user.*etcd-list usage .*--namespace=shop/s);
+  expect([isError, lists]).toEqual([true, []]);
+});
+
+describe('the language server', () => {
+  const server = useServer();
+
+  async function connect(objects: KubeJson[], override: Override) {
+    const { kubeconfig, lists } = await cluster(objects, override);
+    const client = await server.start();
+    await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+    const usage = (params: object) =>
+      client.request('etcdList/usage', { runId: 'u', isExact: false, ...params });
+    return { usage, lists };
+  }
+
+  const scope = { resource: '', namespace: 'shop' };
+
+  it("offers the context's namespace if /metrics is refused, and lists nothing before that", async () => {
+    const { usage, lists } = await connect([...SMALL, secret('a')], answering(/^\/metrics/));
+    expect(await usage({})).toMatchObject({ offeredNamespace: 'default' });
+    expect(lists).toEqual([]);
+
+    // Opening the row of Secrets would measure them.
+    const { unsized, tables } = await usage({ scope });
+    expect(unsized).toEqual({ resource: 'secrets', namespace: 'shop' });
+    expect(tables[0]?.rows.map(({ item }) => item?.scope?.namespace)).toEqual([
+      'shop',
+      'shop',
+      undefined,
+    ]);
+  });
+
+  it('offers a locked-out role to try the other kinds', async () => {
+    const { usage } = await connect(
+      ledgers(1, 1),
+      answering(/^\/(api\/v1|apis\/apps\/v1)\/namespaces/),
+    );
+    expect(await usage({ scope })).toMatchObject({ offersCount: true, tables: [] });
+    expect((await usage({ scope, mayCountAll: true })).summary?.[0]).toContain('at least 1 object');
+  });
+});

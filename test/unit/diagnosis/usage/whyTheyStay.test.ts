@@ -1,0 +1,289 @@
+/** A report on usage says who wrote a pile-up, and why it stays. */
+import { describe, expect, it } from 'vitest';
+import { printUsage } from '#cli/usage/printUsage';
+import { utf8 } from '#common/cluster/bytes';
+import { anonymizeReading } from '#diagnosis/overview/anonymizeReading';
+import { etcdReport } from '#diagnosis/usage/etcdReport';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { measureObject } from '#engine/sources/history/bulkField';
+import { findMainManager } from '#engine/sources/history/changes';
+import { originOfValue } from '#engine/sources/usage/cause/origins';
+import { summarizeUsage } from '#engine/sources/usage/cause/summarize';
+import { UsageTotals, type KeyHistory } from '#engine/sources/usage/cause/totals';
+import type { EtcdUsage } from '#protocol/reports/etcdUsage';
+import { encodeEnvelope } from '#test/objects/encode';
+import { messageField, varintField } from '#test/objects/wire';
+import { etcdUsage, resourceUsage } from '#test/reports/etcdUsage';
+import { expectShortCards } from '../shortCards';
+
+interface Stored {
+  /** `RESOURCE/NAMESPACE/NAME` */
+  readonly path: string;
+  readonly object: JsonObject;
+  /** The number of objects that it stands for in a sample. */
+  readonly weight?: number;
+}
+
+const OWNED = { ownerReferences: [{ kind: 'Keeper', name: 'one', uid: '1' }] };
+const WRITTEN = { managedFields: [{ manager: 'packer' }] };
+const text = (kB: number): string => 'x'.repeat(1000 * kB);
+
+/** `stem` is a path without the number at its end. */
+const many = (length: number, stem: string, object: JsonObject, weight = 1): Stored[] =>
+  Array.from({ length }, (_, i) => ({ path: `${stem}${i}`, object, weight }));
+
+const job = (type: string, status = 'True', metadata = {}, spec = {}): JsonObject => ({
+  metadata: { ...WRITTEN, ...metadata },
+  spec,
+  status: { conditions: [{ type, status }] },
+});
+const pod = (phase: string, metadata = {}, kB = 0): JsonObject => ({
+  metadata,
+  spec: { note: text(kB) },
+  status: { phase },
+});
+
+async function measure(
+  objects: Stored[],
+  rest: Partial<EtcdUsage> = {},
+  histories: KeyHistory[] = [],
+) {
+  const totals = new UsageTotals('/registry');
+  const byKey = new Map(objects.map(({ path, object }) => [`/registry/${path}`, object]));
+  for (const { path, object, weight = 1 } of objects) {
+    totals.addObject(
+      { key: utf8(`/registry/${path}`), value: utf8(JSON.stringify(object)) },
+      weight,
+    );
+  }
+
+  for (const history of histories) totals.addHistory(history);
+  const breakdown = await summarizeUsage(totals, histories, {
+    describeWrites: () => Promise.resolve({ writer: 'kneader' }),
+    inspectExample: ({ key }) => {
+      const object = byKey.get(key) ?? {};
+      return Promise.resolve({ author: findMainManager(object), fields: measureObject(object) });
+    },
+  });
+  const resources = breakdown.groups.map(({ resource, live }) =>
+    resourceUsage(resource, live.bytes),
+  );
+  const usage = etcdUsage(resources, {
+    ...breakdown,
+    history: { kind: 'exact' },
+    isNarrowed: true,
+    ...rest,
+  });
+  const report = etcdReport(usage, { top: undefined });
+  expectShortCards(report.findings);
+  const { findings, tables } = report;
+  const titles = findings.map(({ title }) => title);
+  return { usage, findings, tables, titles, printed: printUsage(report).replace(/\s+/g, ' ') };
+}
+
+describe('the writer', () => {
+  const kubelet = {
+    manager: 'kubelet',
+    subresource: 'status',
+    fieldsV1: { 'f:metadata': {}, 'f:status': {} },
+  };
+  const operator = { manager: 'operator', fieldsV1: { 'f:status': {} } };
+  const maker = { manager: 'maker', fieldsV1: { 'f:spec': {} } };
+  const editor = { manager: 'editor', fieldsV1: { 'f:spec': {}, 'f:status': {} } };
+
+  it.each([
+    [[maker, kubelet], 2, 'maker'],
+    [[maker, kubelet], 4, 'kubelet'],
+    [[kubelet], 2, undefined],
+    [[operator], 2, undefined],
+    [[editor], 2, 'editor'],
+  ])('of 3 kB with %j and a status of %i kB is %s', (managedFields, statusKB, writer) => {
+    const spec = { a: text(1), b: text(1), c: text(1) };
+    expect(
+      findMainManager({ metadata: { managedFields }, spec, status: { a: text(statusKB) } }),
+    ).toBe(writer);
+  });
+});
+
+describe('finished objects', () => {
+  it('get a card from 100 Jobs without an owner or a TTL, which gives no advice', async () => {
+    const { findings, printed } = await measure([
+      ...many(90, 'jobs/yard/crate-', job('Complete')),
+      ...many(10, 'jobs/yard/box-', job('Failed')),
+      ...many(5, 'jobs/yard/crate-running-', job('Complete', 'False')),
+      ...many(6, 'jobs/yard/paused-', job('Suspended')),
+      ...many(7, 'jobs/yard/cron-', job('Complete', 'True', OWNED)),
+      ...many(8, 'jobs/yard/brief-', job('Complete', 'True', {}, { ttlSecondsAfterFinished: 0 })),
+      ...many(99, 'jobs/dock/load-', job('Complete')),
+      ...many(95, 'pods/yard/step-', pod('Failed')),
+    ]);
+    expect(findings).toMatchObject([
+      {
+        title: '100 finished Jobs in yard have neither an owner nor ttlSecondsAfterFinished',
+        figures: ['90 named crate-*', 'written by packer'],
+        nextStep: '',
+        advice: [],
+      },
+    ]);
+    expect(printed).toContain('→ 99 finished');
+  });
+
+  it('get a card for Pods, the fullest namespace first, and only in a narrowed report', async () => {
+    const pods = [
+      ...many(100, 'pods/yard/step-', pod('Succeeded', WRITTEN)),
+      ...many(101, 'pods/dock/step-', pod('Failed')),
+      ...many(100, 'pods/quay/step-', pod('Running')),
+      ...many(100, 'pods/pier/step-', pod('Succeeded', OWNED)),
+    ];
+    expect((await measure(pods)).titles).toEqual([
+      '101 finished Pods in dock have no owner',
+      '100 finished Pods in yard have no owner',
+    ]);
+    expect((await measure(pods, { isNarrowed: false })).titles).toEqual([]);
+  });
+
+  it('are counted with ~ in a sample, which needs three of them', async () => {
+    const sample = (count: number) => measure(many(count, 'pods/yard/step-', pod('Failed'), 60));
+    expect((await sample(3)).titles).toEqual(['~180 finished Pods in yard have no owner']);
+    expect((await sample(2)).titles).toEqual([]);
+  });
+
+  const field = (number: number, ...parts: (Uint8Array | string)[]) =>
+    messageField(number, Buffer.concat(parts.map((part) => Buffer.from(part))));
+  const conditions = field(
+    3,
+    field(1, field(1, 'Suspended')),
+    field(1, field(1, 'Complete'), field(2, 'True')),
+  );
+
+  it.each([
+    ['pods', 'finished', [field(3, field(1, 'Failed'))]],
+    ['pods', 'unfinished', []],
+    ['jobs.batch', 'finished', [field(2, varintField(7, 1)), conditions]],
+    ['jobs.batch', 'expiring', [field(2, varintField(8, 0)), conditions]],
+    ['jobs.batch', 'unfinished', [field(2, varintField(8, 0))]],
+  ])('are read from protobuf: %s, %s', (resource, runState, fields) => {
+    const value = encodeEnvelope('v1', 'Any', Buffer.concat([field(1, field(1, 'a')), ...fields]));
+    const place = { resource, prefix: '', namespace: 'yard', name: 'a', isOutside: false };
+    expect(originOfValue(place, value).runState).toBe(runState);
+  });
+});
+
+describe('a pile-up', () => {
+  const pile = (stem: string, metadata = {}, weight = 1) =>
+    many(6, stem, { metadata, data: text(50) }, weight);
+  const large = (stem: string, object: JsonObject = { data: text(90) }) => many(60, stem, object);
+
+  it.each([
+    ['running Pods with an owner', pod('Running', OWNED, 90), undefined],
+    ['running Pods without one', pod('Running', {}, 90), 'These 60 pods have no owner.'],
+    ['finished Pods with an owner', pod('Failed', OWNED, 90), '60 of these 60 pods have finished.'],
+  ])('of %s', async (_, object, fact) => {
+    const { findings } = await measure(large('pods/yard/web-', object));
+    expect(findings.map(({ facts }) => facts?.[0])).toEqual(fact ? [fact] : []);
+  });
+
+  it('of unfinished Jobs with an owner is still one', async () => {
+    const { titles } = await measure(large('jobs/yard/run-', job('', '', OWNED, { a: text(90) })));
+    expect(titles).toEqual(['jobs owned by Keeper one pile up in yard']);
+  });
+
+  it.each([
+    ['a sample', pile('configmaps/yard/day-', {}, 20), {}],
+    ['a damaged snapshot', large('configmaps/yard/day-'), { isDamaged: true }],
+    ['Helm', large('secrets/yard/sh.helm.release.v1.gate.v'), {}],
+    ['Events', large('events/yard/web.', { reason: 'Pulled', message: text(90) }), {}],
+    [
+      'one with an owner',
+      [...large('configmaps/yard/day-'), ...pile('configmaps/yard/day-9', OWNED)],
+      {},
+    ],
+  ])('is not said to have no owner: %s', async (_, objects, rest) => {
+    const { findings, printed } = await measure(objects, rest);
+    expect(findings).toHaveLength(1);
+    expect(printed).not.toMatch(/no owner\.|None has an owner/);
+  });
+
+  it('of 100 small objects has no owner in the table, but one of 99 is not mentioned', async () => {
+    const { tables } = await measure([
+      ...many(100, 'configmaps/yard/a-', {}),
+      ...many(99, 'configmaps/yard/b-', {}),
+    ]);
+    expect(tables[1]?.rows.map(({ note }) => note)).toEqual(['None has an owner', undefined]);
+  });
+});
+
+describe('the page', () => {
+  const map = (name: string, data: JsonObject): Stored => ({
+    path: `configmaps/yard/${name}`,
+    object: { data },
+  });
+
+  it('has each fact under its own card, and other sentences after all cards', async () => {
+    const objects = [
+      ...many(6, 'configmaps/yard/a', { data: text(900) }),
+      ...many(6, 'x.io/vaults/yard/b', { spec: text(850) }),
+    ];
+    const { printed } = await measure(objects, { withoutCrd: ['vaults.x.io'] });
+    expect(printed).toMatch(
+      /Large configmaps.*The field data.*Large vaults.*The field spec.*There is no CRD/,
+    );
+  });
+
+  it("names the one object that has a field, and shows each object's own field", async () => {
+    const { printed, usage } = await measure([
+      map('board', { 'grafana.json': text(1200) }),
+      map('rules', { alerts: text(110) }),
+      map('cities', { list: text(110) }),
+    ]);
+    expect(printed).toContain(
+      'The field data.grafana.json takes about 100 % of ConfigMap yard/board as JSON.',
+    );
+    expect(printed).toMatch(/yard\/rules 110.\d kB data.alerts \(100 %\)/);
+    expect(JSON.stringify(anonymizeReading({ name: 'prod', etcdUsage: usage }))).not.toMatch(
+      /grafana|alerts|board|yard/,
+    );
+  });
+
+  it('shows the families first, and at most three of each among the largest objects', async () => {
+    const owned = ['ash', 'elm', 'fir', 'oak'].map((name) => ({
+      path: `configmaps/yard/${name}`,
+      object: { metadata: OWNED, data: text(2) },
+    }));
+    const { tables, usage } = await measure([
+      ...many(12, 'configmaps/yard/day-', { data: text(3) }),
+      ...owned,
+      map('lone', { a: text(1) }),
+    ]);
+    expect(tables.map(({ title }) => title).slice(1)).toEqual([
+      'Objects of one origin',
+      'Largest objects read (at most 3 of a family)',
+    ]);
+    const names = tables[2]?.rows.map(({ cells }) => cells[0]?.text.replace(/.*\/|-\d+/g, ''));
+    expect(names).toEqual(['day', 'day', 'day', 'ash', 'elm', 'fir', 'lone']);
+    expect(etcdReport(usage, { top: Infinity }).tables.at(-1)?.rows).toHaveLength(17);
+  });
+});
+
+describe('the total of the revisions', () => {
+  const histories = (...resources: string[]): KeyHistory[] =>
+    resources.map((resource, i) => ({
+      key: `/registry/${resource}/yard/pulse-${i}`,
+      bytes: 1000,
+      oldWrites: 4,
+      isDeleted: false,
+    }));
+  const totalOf = async (...resources: string[]) =>
+    (await measure([], {}, histories(...resources))).printed;
+
+  it('names the resource whose objects together have over half of them', async () => {
+    expect(await totalOf('pods', 'configmaps', 'configmaps')).toContain(
+      'Of that, configmaps have 67 %, such as ConfigMap yard/pulse-1, by kneader.',
+    );
+    expect(await totalOf('pods', 'pods', 'configmaps', 'configmaps')).not.toContain('Of that');
+  });
+
+  it.each(['leases', 'minions', 'events', 'masterleases'])('skips %s', async (resource) => {
+    expect(await totalOf('pods', resource, resource)).not.toContain('Of that');
+  });
+});
