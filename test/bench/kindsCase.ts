@@ -1,4 +1,4 @@
-/** One label in every kind of a namespace, on a distant API server with many CRDs. */
+/** One label in every kind of a namespace, and what fills that namespace, on a distant API server with many CRDs. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,11 +8,14 @@ import { makeCertificates } from '#test/network/certificates';
 import { startSlowLink } from '#test/network/slowLink';
 import { waitFor } from '#test/waitFor';
 import { ApiClient, startApiServer } from '../cluster/apiServer';
+import { fromJson } from './answers';
 import { runSide, type Answer, type Case } from './measure';
 import { etcdList, kubernetes } from './peers';
 
 const LINK = { roundTripMs: 50, megabits: 1000 };
 const KINDS_IN_GROUP = 10;
+/** The pile-up grows with the scale. */
+const CONFIG_MAPS_PER_CRD = 10;
 const CRDS = 'apiextensions.k8s.io/customresourcedefinitions';
 const CONDITIONS = [
   { type: 'NamesAccepted', status: 'True', reason: 'NoConflicts', message: 'no conflicts found' },
@@ -34,6 +37,17 @@ function* stored(crds: number): Generator<[string, Uint8Array]> {
     kind: 'Namespace',
     metadata: { name: 'shop' },
   });
+  for (let i = 0; i < crds * CONFIG_MAPS_PER_CRD; i++) {
+    const metadata = { name: `report-${i}`, namespace: 'shop', uid: randomUUID() };
+    const data = { report: 'x'.repeat(5000) };
+    yield entry(`configmaps/shop/report-${i}`, {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata,
+      data,
+    });
+  }
+
   for (let i = 0; i < crds; i++) {
     const group = `group${Math.floor(i / KINDS_IN_GROUP)}.example.com`;
     const [plural, kind] = [`kind${i}s`, `Kind${i}`];
@@ -64,7 +78,12 @@ async function warmUp(api: ApiClient, crds: number): Promise<void> {
   await Promise.all(lists);
 }
 
-async function compare(crds: number, kubeconfig: string, dir: string): Promise<Case> {
+const countInUsage = fromJson(
+  (report) => `${(report as { total: { objects: number } }).total.objects}`,
+);
+const countInList = fromJson((list) => `${(list as { items: unknown[] }).items.length}`);
+
+async function* compare(crds: number, kubeconfig: string, dir: string): AsyncGenerator<Case> {
   const kubectl = [kubernetes('kubectl'), kubeconfig, `--cache-dir=${dir}/discovery`] as const;
   const listable = ['api-resources', '--verbs=list', '--namespaced', '-oname'];
   const { outputFile } = await runSide(
@@ -73,7 +92,7 @@ async function compare(crds: number, kubeconfig: string, dir: string): Promise<C
   );
   const resources = readFileSync(outputFile, 'utf8').trim().replaceAll('\n', ',');
   const flags = ['-nshop', '-lpreview=pr-9', '-oname'];
-  return {
+  yield {
     name: `one label in every kind, with ${thousands(crds)} CRDs and a delay of 50 ms`,
     ours: etcdList(['get', '/registry/', ...flags, kubeconfig], sortedLines),
     peers: [
@@ -84,6 +103,18 @@ async function compare(crds: number, kubeconfig: string, dir: string): Promise<C
       },
     ],
     since: '1.9.0',
+  };
+  yield {
+    name: `usage of a namespace, with ${thousands(crds)} CRDs and a delay of 50 ms`,
+    ours: etcdList(['usage', '-nshop', '-ojson', kubeconfig], countInUsage),
+    peers: [
+      {
+        name: 'kubectl get a,b,c…',
+        command: [...kubectl, 'get', resources, '-nshop', '-ojson'],
+        answer: countInList,
+      },
+    ],
+    since: '1.11.0',
   };
 }
 
@@ -106,7 +137,7 @@ export async function* kinds(scale: number, dir: string): AsyncGenerator<Case> {
     toEnd.unshift(() => link.close());
     const file = join(dir, 'distant-kubeconfig');
     writeFileSync(file, readFileSync(server.kubeconfig, 'utf8').replace(direct, link.endpoint));
-    yield await compare(crds, `--kubeconfig=${file}`, dir);
+    yield* compare(crds, `--kubeconfig=${file}`, dir);
   } finally {
     for (const end of toEnd) await end();
   }
