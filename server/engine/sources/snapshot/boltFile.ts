@@ -341,7 +341,8 @@ function checksum(bytes: Uint8Array): bigint {
 
 function withoutMeta(fd: number): Error {
   const start = Buffer.alloc(HEADER + META_BYTES, 1);
-  readSync(fd, start, 0, start.length, 0);
+  const bytesRead = readSync(fd, start, 0, start.length, 0);
+  if (bytesRead === 0) return new BoltError('it is empty (0 bytes)');
   if (start.some((byte) => byte !== 0)) return new BoltError('it is not a bbolt database');
 
   return new UnusableSnapshotError(

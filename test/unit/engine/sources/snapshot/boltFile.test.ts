@@ -103,6 +103,10 @@ describe.each([
   });
 });
 
+it('says that a file of 0 bytes is empty', () => {
+  expect(() => open(Buffer.alloc(0))).toThrow('it is empty');
+});
+
 it('refuses a file if neither meta page has the right checksum', () => {
   const bytes = shopDataFile();
   for (const meta of [0, PAGE]) bytes[meta + META.checksum]! ^= 1;
