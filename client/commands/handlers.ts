@@ -36,7 +36,7 @@ export function commandHandlers(services: Services): CommandHandlers {
       panel.inspectToken({ text, ...(fits(TokenOrigin, origin) && { origin }) });
     },
     [commands.explainError]: async (argument) => {
-      const text = await textToExplain(argument);
+      const text = await textToExplain(argument, lsp);
       if (text !== undefined) panel.explainText(text);
     },
     ...new SourceCommands(services).handlers(),

@@ -13,6 +13,7 @@ const files = {
   'operator.log': [
     'etcdserver: mvcc: database space exceeded',
     'I0304 08:00:01.000000 1 round_trippers.go:553] GET https://10.0.0.1/api/v1/configmaps?limit=20 200 OK in 9 milliseconds',
+    'the kettle is cold',
   ].join('\n'),
 };
 
@@ -88,6 +89,20 @@ describeVSCode([newestVSCode], options, (workbench) => {
         .getByText(/etcd is full/)
         .count(),
     ).toBe(0);
+    await code.palette('View: Close All Editors');
+  });
+
+  it('asks for a paste if the line at the cursor has no answer', async () => {
+    const code = workbench();
+    await code.openFile('operator.log');
+    await code.page
+      .locator('.view-line', { hasText: 'kettle' })
+      .click({ position: { x: 20, y: 5 } });
+    await code.palette(`etcd LIST: ${COMMAND}`);
+    await code.quickInput.getByText('Paste an error').waitFor();
+    await code.answer('charge failed: context deadline exceeded');
+    await explained(code, /own time ran out/);
+    await pictures(code, 'pasted beside a line without an answer');
     await code.palette('View: Close All Editors');
   });
 
