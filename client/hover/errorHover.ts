@@ -6,6 +6,7 @@ import {
   explainPaste,
   paragraphsOf,
 } from '#diagnosis/errorLines/explainErrors';
+import { isOfOtherProgram } from '#diagnosis/errorLines/isOfOtherProgram';
 import { lineOrTrace } from './lineOrTrace';
 
 /** `Log` is the language of the Output view. */
@@ -22,7 +23,8 @@ export function errorHover(document: TextDocument, line: number): Hover | undefi
   const isLog = LOG_LANGUAGES.has(document.languageId) || traceIdOf(text) !== undefined;
   const paste = explainPaste(text);
   const logged = isLog && paste.errors.length > 0 ? paste.errors : (explainLoggedError(text) ?? []);
-  const errors = paragraphsOf({ ...paste, errors: [logged].flat() });
+  const ours = [logged].flat().filter((error) => !isOfOtherProgram(error, text));
+  const errors = paragraphsOf({ ...paste, errors: ours });
   if (errors.length === 0) return undefined;
 
   const markdown = new MarkdownString(errors.map(errorMarkdown).join('\n\n'));

@@ -35,6 +35,9 @@ const INFORMER_CAUSE = new RegExp(
 const REQUEST_CAUSE = /\b(?:Get|Put|Post|Patch|Delete) "https?:[^"]+": (.+)/;
 /** An error may quote an object as JSON or as Go prints it, and with it the data of a Secret. */
 const OBJECT = /(?:\{ ?"|\bmap\[).*/;
+/** The innermost error of a connection that etcd's client could not make. */
+const BALANCER_CAUSE =
+  /latest balancer error: (?:.{0,99}?(?:last|latest) connection error: )?(?:connection error: desc = ")?([^"]+)/;
 const DISCOVERY = /\/(?:apis?|version)\?timeout=\d/;
 /** The watch cache logs as an informer does. */
 const CACHER = /\bcacher(?: \(|\.go)/;
@@ -50,6 +53,10 @@ function someNames(all: readonly (string | undefined)[]): string {
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
   return names.slice(0, MAX_NAMES).join(', ') + more;
 }
+
+/** Makes a cause from the user's text safe to show. */
+const causeText = (cause: string): string =>
+  truncate(cellText(maskMessage(cause.replace(OBJECT, '…'))), MAX_CAUSE_LENGTH);
 
 /** Builds a reason from the cause that an informer's or a request's error quotes, if none matches the whole line. */
 export function reasonOfUnknownCause(line: string): StatedReason | undefined {
@@ -70,7 +77,7 @@ export function reasonOfUnknownCause(line: string): StatedReason | undefined {
   const known = reasonOfLine(`failed to list *v1.Object: ${message}`);
   if (known) return withOwner({ ...known, name: '' }, line);
 
-  const quoted = truncate(cellText(maskMessage(message.replace(OBJECT, '…'))), MAX_CAUSE_LENGTH);
+  const quoted = causeText(message);
   const informer = CACHER.test(line) ? 'the watch cache' : 'an informer';
   const isStopped = message === 'context canceled';
   const reason: Reason = {
@@ -88,9 +95,13 @@ export function reasonOfUnknownCause(line: string): StatedReason | undefined {
   return withOwner({ reason, name: '' }, line);
 }
 
+/** The kind of objects of the informer that logged a line. */
+export const informerKind = (line: string): string | undefined =>
+  CACHER.test(line) ? undefined : INFORMER.exec(line)?.[1];
+
 /** Says what the error means for the informer that logged these lines. Empty if none did. */
 export function informerText(lines: readonly string[]): string {
-  const kinds = lines.map((line) => (CACHER.test(line) ? undefined : INFORMER.exec(line)?.[1]));
+  const kinds = lines.map(informerKind);
   if (!kinds.some(Boolean)) return '';
 
   const named = someNames(
@@ -123,6 +134,14 @@ export function subjectText(
 ): string {
   if (storedKey) return someNames(lines.map((line) => storedKey.exec(line)?.[1]));
   if (id === 'etcd-full') return databaseText(all.join('\n'));
+
+  if (id === 'etcd-unreachable') {
+    return someNames(
+      lines
+        .map((line) => BALANCER_CAUSE.exec(line)?.[1])
+        .map((cause) => cause && `"${causeText(cause)}"`),
+    );
+  }
 
   const denials = lines.flatMap((line) => {
     const [, user, verb, resource = '', group = '', namespace = ''] = DENIED.exec(line) ?? [];

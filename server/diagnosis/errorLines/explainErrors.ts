@@ -22,6 +22,7 @@ import {
 import type { Fault, StatedReason } from '#diagnosis/reasons/model';
 import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
+import { describeRepeats } from './describeRepeats';
 import {
   adviseField,
   adviseRequest,
@@ -53,6 +54,7 @@ const SLOW_STEP_MS = 1000;
 /** The reasons of 401, and of a read's 403. */
 export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
 const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
+const ETCDCTL_GIVES_UP = /^(?:Error|\S+ is unhealthy: [\w ]+): context deadline exceeded$/;
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
 
 const plainLine = (whole: string): string =>
@@ -102,11 +104,13 @@ export interface ExplainedPaste {
 export function explainPaste(text: string): ExplainedPaste {
   const entries = [...readEntries(text)];
   const all = entries.slice(0, MAX_MEASURED_ENTRIES).map((entry) => entry.text);
-  const reasons = findReasons(entries);
+  const allLines = entries.flatMap((entry) => entry.lines);
+  const reasons = withoutEtcdctlTimeout(findReasons(entries), allLines);
   const measured = readMeasurements(all);
   const own = measured.filter(isOwnRequest);
   const errors = reasons.map(({ found, lines }) => {
-    const error = describeError(found, lines, all);
+    const repeats = found.reason.id === 'revision-too-old' ? describeRepeats(allLines) : undefined;
+    const error = { ...describeError(found, lines, all), ...repeats };
     const isOwn = lines.every((line) => own.some((one) => one.text.includes(line)));
     return isOwn && ADVISES_CLIENT.includes(error.fault)
       ? { ...error, advice: CHECK_SERVER }
@@ -148,8 +152,26 @@ export function paragraphsOf({ measured, errors, status }: ExplainedPaste): Erro
   return [...paragraphs, { summary: '', meaning: end, advice: '' }];
 }
 
-function findReasons(entries: readonly PastedEntry[]): { found: StatedReason; lines: string[] }[] {
-  const reasons = new Map<string, { found: StatedReason; lines: string[] }>();
+/** A reason, and the entries that state it. */
+interface FoundReason {
+  readonly found: StatedReason;
+  readonly lines: string[];
+}
+
+/** Drops the timeout with which etcdctl ends after a failed connection. It would suggest a slow server. */
+function withoutEtcdctlTimeout(reasons: FoundReason[], lines: readonly string[]): FoundReason[] {
+  if (!reasons.some(({ found }) => found.reason.id === 'etcd-unreachable')) return reasons;
+
+  const isTimeout = (found: StatedReason | undefined): boolean =>
+    found?.reason.id === 'client-timeout';
+  const hasOtherTimeout = lines.some(
+    (line) => !ETCDCTL_GIVES_UP.test(line) && isTimeout(reasonOfLine(line)),
+  );
+  return hasOtherTimeout ? reasons : reasons.filter(({ found }) => !isTimeout(found));
+}
+
+function findReasons(entries: readonly PastedEntry[]): FoundReason[] {
+  const reasons = new Map<string, FoundReason>();
   let traceMs: number | undefined;
   for (const entry of entries) {
     const { text } = entry;

@@ -25,6 +25,15 @@ export const CONNECTION_DETAILS: readonly Detail[] = [
   [/bad status from \S+ 40[13]/, 'it refuses the API server'],
 ];
 
+/** etcd's client reports a failed connection as `DeadlineExceeded` too, but adds the error of its balancer. */
+export const ETCD_CONNECTION_MEANINGS: readonly Detail[] = [
+  [
+    /connection closed before server preface|server preface: (?:EOF|read tcp)/,
+    'The server closed the connection before it answered. etcd does that if it expects TLS or a client certificate, and the client uses none.',
+  ],
+  [/latest balancer error: /, 'The client tried to connect until its timeout ended.'],
+];
+
 export const ANSWERED = 'it answers with an error';
 
 /**

@@ -237,7 +237,7 @@ export const LIST_REASONS: readonly Reason[] = [
     fault: 'unknown',
     line: /context deadline exceeded|Client\.Timeout (?:exceeded|or context)/,
     title: () => "the client's own time ran out",
-    meaning: 'The line does not say why: the server, the network or the client may be slow.',
+    meaning: 'The server, the network or the client may be slow.',
     advice: "Check the client's timeout, and the log of the server that it called at that time.",
   },
   {

@@ -2,6 +2,7 @@
 import {
   CONNECTION_DETAILS,
   ENCRYPTION_DETAILS,
+  ETCD_CONNECTION_MEANINGS,
   ETCD_TIMEOUT_DETAILS,
   RAFT_DETAILS,
 } from './details';
@@ -67,12 +68,15 @@ export const STORAGE_REASONS: readonly Reason[] = [
     fault: 'etcd',
     message: /while dialing:? dial (?:tcp \S+:2379|unix \S*kine\.sock): (?:connect|i\/o timeout)/,
     // Any gRPC client logs such lines, so they need etcd's name or port. A healthy server logs canceled connections.
-    line: /(?:\[core\].{0,200}?Addr"?: ?"[^"]{0,260}?(?:\betcd|:2379")|"logger":"etcd-client").{0,600}?(?:while dialing:? dial tcp(?: \S{1,260}: (?:connect|i\/o timeout)|: lookup .{1,300}?no such host)|handshake failed: (?:tls|x509): )/,
+    line: /(?:\[core\].{0,200}?Addr"?: ?"[^"]{0,260}?(?:\betcd|:2379")|"logger":"etcd-client").{0,600}?(?:while dialing:? dial tcp(?: \S{1,260}: (?:connect|i\/o timeout)|: lookup .{1,300}?no such host)|handshake failed: (?:tls|x509): )|retrying of unary invoker failed.{0,600}?code = DeadlineExceeded desc = latest balancer error: /,
     details: CONNECTION_DETAILS,
+    meanings: ETCD_CONNECTION_MEANINGS,
     title: () => 'connections to etcd fail',
     meaning:
       'Unless another member of etcd answers, an API server that uses it fails every write and most reads.',
     advice:
+      'Check that etcd runs, and the addresses and certificates of its client, such as --etcd-servers. With the same ones, "etcd-list doctor" shows which step of connecting fails.',
+    nextStep:
       "Check that etcd runs, and its client's addresses and certificates, such as --etcd-servers.",
   },
   {

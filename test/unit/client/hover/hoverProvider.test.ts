@@ -89,6 +89,25 @@ describe('hovers on errors', () => {
     expect(await setup().hover('markdown', 5, line)).toBeUndefined();
   });
 
+  const DEADLINE = 'context deadline exceeded';
+  it.each([
+    [`08:00:01 charge failed: ${DEADLINE}`, false],
+    [`Post "https://pay.example/api/v1/charges": ${DEADLINE}`, false],
+    ['Post "https://pay.example/api/v1/charges": EOF', false],
+    ['08:00:01 checkout: http: Handler timeout', false],
+    ['08:00:01 Post-timeout activity', true],
+    ['08:00:01 kube-apiserver: http: Handler timeout', true],
+    [`08:00:01 cannot reach etcd: ${DEADLINE}`, true],
+    [`08:00:01 cannot evict the Pod: ${DEADLINE}`, true],
+    [`E0304 08:00:01.000000 1 sync.go:7] ${DEADLINE}`, true],
+    [`client rate limiter Wait returned an error: ${DEADLINE}`, true],
+    [`failed to list *v1.Node: ${DEADLINE}`, true],
+    [`Get "https://10.0.0.1/api/v1/nodes": ${DEADLINE}`, true],
+    [`Get "https://10.0.0.1/apis/example.com/v1/looms": ${DEADLINE}`, true],
+  ])('explain a general Go error only beside a sign of Kubernetes: %s', async (line, isShown) => {
+    expect((await setup().hover('log', 5, line)) !== undefined).toBe(isShown);
+  });
+
   it('explain a bare error in a log or a text file', async () => {
     const line = 'Waited for 2s due to client-side throttling, not priority and fairness';
     for (const language of ['log', 'plaintext']) {

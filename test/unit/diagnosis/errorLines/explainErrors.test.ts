@@ -133,3 +133,109 @@ describe("an error about the API server's own request", () => {
     expect(errors.map(({ fault }) => fault)).toEqual(['apiServer', 'client']);
   });
 });
+
+describe("a line of etcd's client", () => {
+  const GIVES_UP = 'Error: context deadline exceeded';
+  const NO_PREFACE = 'connection closed before server preface received';
+  const NO_CERTIFICATE = 'error reading server preface: remote error: tls: certificate required';
+  const UNKNOWN_CA = 'transport: authentication handshake failed: x509: unknown authority';
+  const clientLine = (desc: string, code = 'DeadlineExceeded'): string =>
+    JSON.stringify({
+      logger: 'etcd-client',
+      msg: 'retrying of unary invoker failed',
+      error: `rpc error: code = ${code} desc = ${desc}`,
+    });
+  const balancerLine = (cause: string): string => clientLine(`latest balancer error: ${cause}`);
+
+  it.each([
+    [`last connection error: ${NO_PREFACE}`, NO_PREFACE, 'if it expects TLS'],
+    [
+      `last connection error: connection error: desc = "${NO_CERTIFICATE}"`,
+      NO_CERTIFICATE,
+      'tried to connect',
+    ],
+    [
+      `all SubConns are in TransientFailure, latest connection error: connection error: desc = "${UNKNOWN_CA}"`,
+      UNKNOWN_CA,
+      'tried to connect',
+    ],
+    [
+      'all SubConns are in TransientFailure',
+      'all SubConns are in TransientFailure',
+      'tried to connect',
+    ],
+  ])('is a failed connection with the balancer error %s', (cause, quote, meaning) => {
+    expect(explainPaste(`${balancerLine(cause)}\n${GIVES_UP}`).errors).toMatchObject([
+      {
+        reason: 'etcd-unreachable',
+        summary: expect.stringContaining(`: "${quote}"`) as string,
+        meaning: expect.stringContaining(meaning) as string,
+        advice: expect.stringContaining('"etcd-list doctor"') as string,
+      },
+    ]);
+  });
+
+  it('hides a credential in the error that it quotes', () => {
+    expect(
+      summaries(balancerLine('proxy https://ann:hunter2@proxy.example refused')).join(),
+    ).not.toContain('hunter2');
+  });
+
+  it.each([
+    [['10.0.0.1:2379 is unhealthy: failed to commit proposal: context deadline exceeded'], []],
+    [[GIVES_UP, 'cannot sync carts: context deadline exceeded'], ['client-timeout']],
+  ])("drops only etcdctl's own last words of %j", (lines, more) => {
+    expect(reasons(balancerLine(NO_PREFACE), ...lines)).toEqual(['etcd-unreachable', ...more]);
+  });
+
+  it('stays a timeout without a balancer error', () => {
+    expect(reasons(clientLine('context deadline exceeded'), GIVES_UP)).toEqual([
+      'etcd-timeout',
+      'client-timeout',
+    ]);
+  });
+
+  it.each([
+    clientLine('latest balancer error: dial tcp 10.0.0.1:2379: operation was canceled', 'Canceled'),
+    `billing: rpc error: code = DeadlineExceeded desc = latest balancer error: ${NO_PREFACE}`,
+  ])('is not %s', (line) => {
+    expect(reasons(line)).toEqual([]);
+  });
+});
+
+describe('errors of 410', () => {
+  const explained = (count: number, line: (i: number) => string): string => {
+    const lines = Array.from({ length: count }, (_, i) => line(i));
+    const [error] = explainPaste(lines.join('\n')).errors;
+    return `${error?.meaning} ${error?.advice}`;
+  };
+
+  const expired = (revision: number, kind = 'Pod'): string =>
+    `watch of *v1.${kind} ended with: too old resource version: ${revision} (900)`;
+
+  it('are counted for the revision that repeats most', () => {
+    const text = explained(25, (i) => expired(i < 5 ? 7 : 40));
+    expect(text).toContain('repeats 20 times for the same revision, 40.');
+    expect(text).not.toMatch(/harmless|If it repeats/);
+  });
+
+  it('leave the meaning of another error alone', () => {
+    const text = ['etcdserver: no leader', expired(40), expired(40), expired(40)].join('\n');
+    expect(
+      explainPaste(text).errors.map(({ meaning }) => meaning.includes('repeats 3 times')),
+    ).toEqual([false, true]);
+  });
+
+  it('are counted beyond the lines that a reason keeps', () => {
+    expect(explained(210, () => expired(40))).toContain('repeats 210 times');
+  });
+
+  it.each<[string, number, (i: number) => string]>([
+    ['logged twice', 2, () => expired(40)],
+    ['for a new revision each', 20, (i) => expired(i)],
+    ['for another kind each', 20, (i) => expired(40, `Kind${i}`)],
+    ['without a revision', 20, () => 'mvcc: required revision has been compacted'],
+  ])('stay harmless if they are %s', (_, count, line) => {
+    expect(explained(count, line)).toContain('harmless unless');
+  });
+});

@@ -109,6 +109,7 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['etcd-unreachable', '', grpcLine('Error while dialing: dial tcp 10.0.0.1:4001: i/o timeout', 'etcd-a.internal:4001')],
   ['etcd-unreachable', '', grpcLine('authentication handshake failed: tls: failed to verify certificate: x509: certificate has expired or is not yet valid')],
   ['etcd-unreachable', '', etcdClientLine('code = DeadlineExceeded desc = latest balancer error: last connection error: connection error: desc = \\"transport: Error while dialing: dial tcp 10.0.0.1:4001: connect: connection refused\\"')],
+  ['etcd-unreachable', '', line('"msg":"retrying of unary invoker failed","error":"rpc error: code = DeadlineExceeded desc = latest balancer error: all SubConns are in TransientFailure"')],
   ['etcd-check-fails', '', reasonOfCheck('etcd-readiness')],
   ['etcd-timeout', '', message('etcdserver: request timed out, possibly due to connection lost')],
   ['etcd-timeout', '', etcdClientLine('code = DeadlineExceeded desc = context deadline exceeded')],

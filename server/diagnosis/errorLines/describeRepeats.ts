@@ -1,0 +1,29 @@
+/** Recognizes a client that gets 410 for the same revision again and again. */
+import { thousands } from '#common/text/numbers';
+import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
+import { groupsOf } from '#diagnosis/questions/groups';
+import { informerKind } from './errorContext';
+
+/** A program may log one error twice. */
+const MIN_REPEATS = 3;
+
+/** Says how often the commonest revision got 410, and what to do. Undefined unless one repeats. */
+export function describeRepeats(
+  lines: readonly string[],
+): Omit<ErrorAdvice, 'summary'> | undefined {
+  const refusals = lines.flatMap((line) => {
+    const revision = /too old resource version: (\d{1,20}) /.exec(line)?.[1];
+    return revision === undefined ? [] : { revision, kind: informerKind(line) };
+  });
+
+  // After a restart of the server, the informers of many kinds are refused the same revision once.
+  const groups = groupsOf(refusals, ({ revision, kind }) => `${revision} ${kind}`);
+  const [largest] = groups.sort((a, b) => b.length - a.length);
+  if (largest === undefined || largest.length < MIN_REPEATS) return undefined;
+
+  return {
+    meaning: `The error repeats ${thousands(largest.length)} times for the same revision, ${largest[0].revision}. A client probably keeps asking for that revision, and misses all changes meanwhile.`,
+    advice:
+      "Make the client list again after a 410. Start its watch from the list's resourceVersion, not from an object's, which can be much older.",
+  };
+}
