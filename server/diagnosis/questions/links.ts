@@ -6,26 +6,28 @@ import { sum } from '#common/collections/sum';
 import { extraCount, mayBeNew, secondsOf, type RateChange } from './changes';
 import { isForOneObject } from './latency';
 import type { Location } from './locate';
-import type { CountedInput, CountedRow, Flow, Period, Traffic } from './model';
+import type { CountedInput, Flow, InputSpan, Period, Traffic } from './model';
 import { lengthOf, rowsWithin } from './periods';
 import {
   countOf,
   isFlowControlRejection,
   isMost,
   isMostOf,
-  medianMs,
+  meanMs,
   rowsOf,
   totalMs,
   withOutcome,
 } from './rows';
 import { hasRisen, type SenderDemand } from './senderDemand';
-import type { Symptom } from './symptoms';
+import type { Affected, Symptom } from './symptoms';
 import { BUSY_SHARE } from './tuning';
 
 /** A loop that waits for each answer has one request in flight, however slow the server is. */
 const FLOOD_IN_FLIGHT = 2;
 /** Requests a second, as client-go allows by default. Fewer reads of the cache pile up in any stall. */
 const FLOOD_RATE = 5;
+/** Waiting is uneven, so a sender's requests stand out only if they take this many times as long as everybody's. */
+const STANDS_OUT = 2;
 /** These requests keep their seat until they end. A watch or an exec does not. */
 const SEATED_KINDS: readonly Traffic['kind'][] = ['get', 'list', 'write'];
 
@@ -46,6 +48,28 @@ export function flowDuring(
 export const ownCount = ({ sender }: SenderDemand, { affected }: Symptom): number =>
   sum(affected.map(({ traffic, rows }) => (traffic.sender === sender ? countOf(rows) : 0)));
 
+/** How long the other senders' small requests took. A median would be too low: a few requests wait far longer than most. */
+function commonWaitMs({ sender }: SenderDemand, all: readonly Affected[]): number {
+  const others = all.filter(({ traffic }) => traffic.sender !== sender && isForOneObject(traffic));
+  return meanMs(rowsOf(others)) || 0;
+}
+
+/** The part of a sender's `time` that is more than waiting like everybody, in the same unit. */
+const beyondWaiting = (time: number, waited: number): number =>
+  time >= STANDS_OUT * waited ? time - waited : 0;
+
+/** The requests of a period that flow control let in. */
+function admittedDuring(all: readonly Traffic[], period: Period, span: InputSpan): Affected[] {
+  return all
+    .filter(({ kind }) => SEATED_KINDS.includes(kind))
+    .map((traffic) => ({
+      traffic,
+      rows: rowsWithin(traffic.rows, period, span).filter(
+        ({ outcome, timed }) => outcome !== 'throttled' && timed > 0,
+      ),
+    }));
+}
+
 /** Whether a sender's requests took most of the measured time in the priority level of some 429s, however few they were. */
 export function holdsSeats(demand: SenderDemand, symptom: Symptom, input: CountedInput): boolean {
   const { kind, affected, episode } = symptom;
@@ -57,20 +81,16 @@ export function holdsSeats(demand: SenderDemand, symptom: Symptom, input: Counte
   const level = levelOf(victim);
   if (level === undefined || levelOf(demand.mostAdded) !== level) return false;
 
-  const admitted = (traffic: readonly Traffic[]): CountedRow[] =>
-    traffic
-      .filter((each) => SEATED_KINDS.includes(each.kind))
-      .flatMap(({ rows }) => rowsWithin(rows, episode, input))
-      .filter(({ outcome, timed }) => outcome !== 'throttled' && timed > 0);
-  const own = admitted([demand.mostAdded]);
+  const own = rowsOf(admittedDuring([demand.mostAdded], episode, input));
   const busyMs = BUSY_SHARE * lengthOf(episode);
   if (totalMs(own) < busyMs) return false;
 
   // Time that the others waited too, in the level's queue or for a stalled server, is not the sender's doing.
   const others = input.traffic.filter(({ sender }) => sender !== demand.sender);
-  const neighbors = admitted(others.filter((each) => levelOf(each) === level));
-  const commonWaitMs = Math.max(medianMs(neighbors) ?? 0, medianMs(admitted(others)) ?? 0);
-  const ownMs = totalMs(own) - countOf(own) * commonWaitMs;
+  const admitted = admittedDuring(others, episode, input);
+  const neighbors = rowsOf(admitted.filter(({ traffic }) => levelOf(traffic) === level));
+  const waitMs = Math.max(meanMs(neighbors) || 0, commonWaitMs(demand, admitted));
+  const ownMs = beyondWaiting(totalMs(own), countOf(own) * waitMs);
   return ownMs >= busyMs && isMost(ownMs, totalMs(own) + totalMs(neighbors));
 }
 
@@ -107,10 +127,7 @@ export function linkToSlowness(
   symptom: Symptom,
   location: Location | undefined,
 ): Link | undefined {
-  const others = symptom.affected.filter(
-    ({ traffic }) => traffic.sender !== demand.sender && isForOneObject(traffic),
-  );
-  const link = linkByTime(demand, medianMs(rowsOf(others).filter(({ timed }) => timed > 0)));
+  const link = linkByTime(demand, commonWaitMs(demand, symptom.affected));
 
   // Even a client that keeps etcd busy may only have met a slow disk.
   const pointsToEtcd = location?.kind === 'etcd';
@@ -128,6 +145,13 @@ export function linkToSlowness(
   return harmsOnlyItself ? 'measured' : link;
 }
 
+/** Links a load to a restart that followed it. */
+export function linkToRestart(demand: SenderDemand, input: CountedInput): Link | undefined {
+  const admitted = admittedDuring(input.traffic, demand.episode, input);
+  const link = linkByTime(demand, commonWaitMs(demand, admitted));
+  return link ?? (isFlood(demand) ? 'guessed' : undefined);
+}
+
 function isFlood(demand: SenderDemand): boolean {
   const { comparedTraffic, controllerWork, episode, extraTime } = demand;
   const seconds = secondsOf(episode);
@@ -142,18 +166,18 @@ export const usesEtcd = ({ mostAdded: { traits, waits, rows } }: SenderDemand): 
   traits?.source !== 'cache' || isMost(waits.etcd, totalMs(rows));
 
 /**
- * Links a load to trouble of the whole server, if it kept the server busy. `commonWaitMs` is how long
+ * Links a load to trouble of the whole server, if it kept the server busy. `waitMs` is how long
  * everybody's requests waited then, which is not the sender's doing.
  */
-export function linkByTime(demand: SenderDemand, commonWaitMs = 0): Link | undefined {
+function linkByTime(demand: SenderDemand, waitMs: number): Link | undefined {
   const { comparedTraffic, controllerWork, episode, extraTime, work } = demand;
   const [top] = comparedTraffic;
   if (isTimed(top)) {
     const added = [...comparedTraffic.filter(mayBeNew), ...controllerWork];
-    const waitedSeconds = (sum(added.map(extraCount)) * commonWaitMs) / 1000;
+    const waitedSeconds = (sum(added.map(extraCount)) * waitMs) / 1000;
 
     // Whatever they waited, the requests needed at least their estimated work.
-    const ownSeconds = Math.max(extraTime - waitedSeconds, Math.min(extraTime, work));
+    const ownSeconds = Math.max(beyondWaiting(extraTime, waitedSeconds), Math.min(extraTime, work));
     return ownSeconds >= BUSY_SHARE * secondsOf(episode) ? 'measured' : undefined;
   }
 

@@ -94,7 +94,7 @@ export function findSuspects(
   return risen.flatMap((each) => linked.filter(({ demand }) => demand === each));
 }
 
-/** Chooses the sender that takes the most time, if its load is wasteful. */
+/** Chooses the sender that takes the most time, if its load is wasteful. A measured link goes before a guess. */
 function chooseSteady(linked: readonly Suspect[], symptom: Symptom, input: PricedInput): Suspect[] {
   const isWasteful = (demand: SenderDemand): boolean =>
     demand.isNeedless || (demand.isLarge && isThrottled(demand, symptom));
@@ -104,11 +104,14 @@ function chooseSteady(linked: readonly Suspect[], symptom: Symptom, input: Price
     isPersistent(demand, symptom, input) &&
     harmsOthers(demand, symptom) &&
     isMost(demand.extraTime, input.totalOf(demand.episode, 'time'));
+
+  // The time includes waiting, of which the victim with the most requests has the most.
+  const rankOf = ({ link }: Suspect): number => (link === 'measured' ? 0 : 1);
   return linked
     .filter(
       ({ demand, link }) => isWasteful(demand) || (link === 'measured' && takesMostTime(demand)),
     )
-    .sort((a, b) => b.demand.extraTime - a.demand.extraTime)
+    .sort((a, b) => rankOf(a) - rankOf(b) || b.demand.extraTime - a.demand.extraTime)
     .slice(0, 1)
     .map(({ demand, link }) => ({ demand, link: isWasteful(demand) ? link : 'guessed' }));
 }

@@ -47,8 +47,17 @@ export const MAX_CARDS = 3;
  * The top findings, which get a card at first. One that another program caused is left out unless it
  * leads: that program's card counts its requests.
  */
-export const chooseCards = ({ findings }: AuditReport): AuditFinding[] =>
-  findings.filter(({ causedBy }, i) => i === 0 || causedBy === undefined).slice(0, MAX_CARDS);
+export function chooseCards({ findings, episodes }: AuditReport): AuditFinding[] {
+  const cards = findings
+    .filter(({ causedBy }, i) => i === 0 || causedBy === undefined)
+    .slice(0, MAX_CARDS);
+  if (cards.some(({ isAboutLists }) => isAboutLists)) return cards;
+
+  // The log has no sizes, so a few busy writers outrank lists that may cost far more.
+  const habits = episodes.filter(({ kind }) => kind === 'habit').flatMap((each) => each.findings);
+  const heaviest = findings.find(({ isAboutLists }, i) => isAboutLists && habits.includes(i));
+  return heaviest === undefined ? cards : [...cards, heaviest];
+}
 
 const MAX_ENTRIES = 25;
 const MAX_PLAIN_ENTRIES = 10;

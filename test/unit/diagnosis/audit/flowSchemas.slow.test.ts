@@ -161,6 +161,13 @@ describe('a client with few, slow requests', () => {
     ['runs commands in a Pod', [slow(NARROW, 'create /api/v1/namespaces/yard/pods/a/exec')]],
     ['waits as long as others of the level', [slow(NARROW), neighbor]],
     ['waits as long as the whole server', [slow(NARROW), { ...neighbor, every: 0.5, more: {} }]],
+    [
+      'waits as unevenly as the whole server',
+      [
+        slow(NARROW),
+        { ...neighbor, every: 0.5, ms: (second) => (second % 20 < 4 ? 49_000 : 250), more: {} },
+      ],
+    ],
   ])('is not blamed if it %s', async (_, habits) => {
     const findings = await findingsOn([...habits, wren(NARROW)]);
     expect(findings).not.toEqual([]);

@@ -1,9 +1,12 @@
 /** A client is blamed only if the log links it to the harm. `flowSchemas.slow.test.ts` has the 429s. */
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { chooseCards } from '#protocol/reports/auditMeasures';
 import { RequestTally } from '#diagnosis/audit/count/tally';
 import { fromAuditEvent } from '#diagnosis/audit/log/forms/auditEvent';
 import { DISK_SYNC } from '#diagnosis/audit/log/forms/etcdLines';
 import { fromEventLine } from '#diagnosis/audit/log/forms/eventLine';
+import { findingOf } from '#diagnosis/audit/layOutAudit';
 import { realChangesText } from '#diagnosis/questions/realChangesText';
 import { runCommand } from '#test/processes/inProcess';
 import {
@@ -138,11 +141,149 @@ describe('slow answers', () => {
   });
 });
 
+/** Most requests take `ms`, and those of every fifth second `skew` times as long. */
+const uneven = (ms: number, skew: number) => (second: number) =>
+  Math.floor(second) % 5 === 0 ? skew * ms : ms;
+const isUp = ({ receivedAt = 0 }) => receivedAt < START + 400_000 || receivedAt > START + 430_000;
+const PATCH = `patch ${MILL}/configmaps/a`;
+
+describe('on a server that is slow throughout', () => {
+  const readers = (ms: (second: number) => number): Habit => ({
+    program: 'reader',
+    request: `get ${MILL}/services/s-#`,
+    copies: 90,
+    every: 0.2,
+    to: 90,
+    ms,
+  });
+  const agent: Habit = { program: 'agent', request: PODS, copies: 12, every: 1, to: 90, ms: 4000 };
+
+  it('waiting as everybody does is never a measured cause', async () => {
+    const waits = fc.record({
+      ms: fc.integer({ min: 200, max: 3000 }),
+      skew: fc.integer({ min: 1, max: 20 }),
+      // From 50 a second, the estimated work alone keeps the server busy.
+      rate: fc.integer({ min: 3, max: 40 }),
+      luck: fc.constantFrom(0.8, 1, 1.5),
+    });
+    const property = fc.property(waits, async ({ ms, skew, rate, luck }) => {
+      const writer = visitor({
+        request: PATCH,
+        from: 0,
+        to: 90,
+        every: 1 / rate,
+        ms: uneven(luck * ms, skew),
+      });
+      const report = await reportOn([readers(uneven(ms, skew)), writer]);
+      expect(report.health[0]?.status).toBe('trouble');
+      expect(verdictOn(report)).not.toContain('error measured');
+    });
+    await fc.assert(property, { numRuns: 12 });
+  });
+
+  it.each([
+    [10, 'agent', 'warning measured'],
+    [30, 'agent', 'warning measured'],
+    [100, 'visitor', 'error measured'],
+  ])(
+    '%d patches a second beside an agent that lists are put down to %s',
+    async (rate, culprit, verdict) => {
+      const ms = uneven(250, 5);
+      const writer = visitor({ request: PATCH, from: 0, to: 90, every: 1 / rate, ms });
+      const report = await reportOn([readers(ms), agent, writer]);
+      expect(report.findings[0]).toMatchObject({ program: culprit, basis: 'measured' });
+      expect(verdictOn(report)).toBe(verdict);
+    },
+  );
+});
+
+it.each([
+  [0.2, 'error guessed'],
+  [2, ''],
+])(
+  'judges a restart after a patch every %d s that waited like everybody',
+  async (every, expected) => {
+    const events = [...slowServer(1500), visitor({ request: PATCH, every, ms: 1500 })]
+      .flatMap(traffic)
+      .filter(isUp);
+    const { report } = await auditEvents(events);
+    expect(report.findings.map(({ kind }) => kind)).toContain('restart');
+    expect(verdictOn(report)).toBe(expected);
+  },
+);
+
+describe('the cards beside three busy writers', () => {
+  const writer = (program: string): Habit => ({
+    program,
+    request: `patch ${MILL}/configmaps/${program}`,
+    to: END,
+    every: 0.1,
+  });
+  const WRITERS = ['ann', 'bob', 'cy'];
+  const lister = (program: string, every: number, more?: Partial<Habit>): Habit => ({
+    program,
+    request: PODS,
+    to: END,
+    every,
+    ms: 100,
+    ...more,
+  });
+
+  it.each<[string, Habit[], string[]]>([
+    [
+      'add the heaviest habit of listing',
+      [lister('light', 2), lister('heavy', 1.5)],
+      [...WRITERS, 'heavy'],
+    ],
+    [
+      'add none if one is about lists',
+      [lister('first', 0.5), lister('light', 2)],
+      ['first', 'ann', 'bob'],
+    ],
+    ['add no lists that are no warning', [lister('rare', 60)], WRITERS],
+    ['add no other habit', [{ ...writer('dee'), every: 0.2 }], WRITERS],
+  ])('%s', async (_, habits, expected) => {
+    const cards = chooseCards(await calmReportOn([...WRITERS.map(writer), ...habits]));
+    expect(cards.map(({ program }) => program)).toEqual(expected);
+    expect(cards.map(({ severity }) => severity)).not.toContain('error');
+  });
+
+  it('add no burst of lists, which the timeline shows', async () => {
+    const bursts = WRITERS.map((name, i) => ({
+      ...writer(name),
+      from: 100 + 100 * i,
+      to: 160 + 100 * i,
+    }));
+    const report = await calmReportOn([...bursts, lister('brief', 2, { from: 450, to: 500 })]);
+    expect(report.findings.map(({ program }) => program)).toContain('brief');
+    expect(chooseCards(report)).toHaveLength(3);
+  });
+});
+
+it('dates an entry by the first request that it counts, not by earlier work of its sender', async () => {
+  const ann = { program: 'ann', ms: 10 };
+  const { episodes } = await calmReportOn([
+    { ...ann, request: `create ${MILL}/configmaps`, from: 250, to: 298, every: 0.25 },
+    { ...ann, request: 'delete /api/v1/namespaces/mill', from: 302, to: 305, every: 1 },
+    {
+      program: 'kube-controller-manager',
+      request: `delete ${MILL}/pods/p-#`,
+      copies: 400,
+      from: 303,
+      to: 323,
+      every: 0.05,
+      more: { user: 'system:kube-controller-manager' },
+    },
+  ]);
+  expect(episodes).toMatchObject([
+    { cause: expect.stringContaining('deletes Namespace') as string, since: START + 302_000 },
+  ]);
+});
+
 it.each([
   [200, 'warning measured'],
   [3000, 'error measured'],
 ])('judges a restart after lists of %d ms', async (ms, expected) => {
-  const isUp = ({ receivedAt = 0 }) => receivedAt < START + 400_000 || receivedAt > START + 430_000;
   const events = [...atRest(END, 20), visitor({ ms })].flatMap(traffic).filter(isUp);
   const { report } = await auditEvents(events);
   expect(report.findings.map(({ kind }) => kind)).toContain('restart');
@@ -215,14 +356,33 @@ describe('a loop of writes', () => {
   it('may change nothing, so the finding says how to see the real changes', async () => {
     const [finding] = (await calmReportOn([loop(`patch ${MILL}/configmaps/a`)])).findings;
     expect(finding?.figures[0]).toBe('6,000 write requests');
+    expect(findingOf(finding!).figures).toContain(
+      'the log cannot show whether they changed anything',
+    );
     expect(finding?.evidence.join()).toContain(
       '"etcd-list get configmaps a -n mill -w --context ."',
     );
   });
 
+  it('that controllers follow does change something', async () => {
+    const pods = {
+      ...loop(`create ${MILL}/pods`),
+      program: 'kube-controller-manager',
+      more: { user: 'system:kube-controller-manager' },
+    };
+    const habits = [{ ...loop(`patch ${LOOM}`), every: 2 }, pods].map((each) => ({
+      ...each,
+      ...INCIDENT,
+    }));
+    const [finding] = (await calmReportOn(habits)).findings;
+    expect(finding?.title).toContain('keeps controllers busy');
+    expect(finding?.caveat).toBeUndefined();
+  });
+
   it('that creates objects does change them', async () => {
     const [finding] = (await calmReportOn([loop(`create ${MILL}/events`)])).findings;
     expect(finding?.figures[0]).toBe('6,000 writes');
+    expect(finding?.caveat).toBeUndefined();
     expect(finding?.evidence.join()).not.toContain('etcd-list get');
   });
 
