@@ -178,7 +178,11 @@ function linkByTime(demand: SenderDemand, waitMs: number): Link | undefined {
 
     // Whatever they waited, the requests needed at least their estimated work.
     const ownSeconds = Math.max(beyondWaiting(extraTime, waitedSeconds), Math.min(extraTime, work));
-    return ownSeconds >= BUSY_SHARE * secondsOf(episode) ? 'measured' : undefined;
+    const busySeconds = BUSY_SHARE * secondsOf(episode);
+    if (ownSeconds >= busySeconds) return 'measured';
+
+    // Requests that took a little longer than everybody's may have worked, or only been unlucky.
+    return extraTime - waitedSeconds >= busySeconds ? 'guessed' : undefined;
   }
 
   // Traces show no earlier rate to rise from, and a request without an end may have run until the crash.

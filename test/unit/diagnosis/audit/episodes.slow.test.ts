@@ -290,7 +290,7 @@ it('finds each of many episodes, also those that cross the full hour', async () 
   const ms = (at: number) => (starts.some((from) => at >= from && at < from + 40) ? 1500 : 4);
   const { findings } = await reportOn(
     habit('portal', `get ${SHOP}/services/web`, { every: 2, to: 31_000, ms }),
-    ...starts.map((from) => habit('lister', PODS, { from, to: from + 40, ms: 2000 })),
+    ...starts.map((from) => habit('lister', PODS, { from, to: from + 40, ms: 3200 })),
   );
   expect(findings.map(({ program }) => program)).toEqual(['lister']);
   expect(findings[0]?.episodes.map(secondsOf)).toEqual(starts.map((from) => [from, from + 39]));

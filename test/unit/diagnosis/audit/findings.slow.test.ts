@@ -232,7 +232,12 @@ describe('cause and victim', () => {
   it('does not blame a caller whose many small lists wait', async () => {
     const ms = (second: number): number => (second < 20 ? 4 : 2500);
     const report = await reportOn([...atRest(120, 3, ms), cause, { ...victim, ms }]);
-    expect(report.findings).toMatchObject([{ program: 'cause' }]);
+
+    // Its lists take only a little longer than everybody's requests, so the cause is a guess.
+    expect(report.findings).toMatchObject([
+      { program: 'cause', basis: 'guessed' },
+      { program: 'etcd' },
+    ]);
     const [first] = report.programs;
     const waiting = report.programs.find(({ name }) => name === 'victim');
     expect(first?.name).toBe('cause');
