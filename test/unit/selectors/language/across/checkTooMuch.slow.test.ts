@@ -521,3 +521,30 @@ describe("a ServiceMonitor whose targetPort is a Service's port", () => {
     expect(codes(files)).not.toContain('selects-no-service');
   });
 });
+
+describe("a ServiceMonitor whose targetPort misspells a container's port", () => {
+  const SERVICE = service('cart', 'port: 80');
+  const declaring = (name: string, workload = 'cart'): string =>
+    deployment(workload, APP, `ports: [{name: ${name}, containerPort: 8080}]`);
+  const PODS = declaring('metrics');
+  const TYPO = monitor('targetPort: metircs');
+
+  it('is marked at the name', () => {
+    const text = SERVICE + PODS + TYPO;
+    const [found, ...others] = check(text);
+    expect([found?.code, others]).toEqual(['selects-no-service', []]);
+    expect(text.slice(found?.span.start, found?.span.end)).toBe('metircs');
+    expect(found?.message).toMatch(/none is metircs: Deployment cart \(line \d+\) has metrics\.$/);
+  });
+
+  it.each<[string, Files]>([
+    ['the name is right', SERVICE + PODS + monitor('targetPort: metrics')],
+    ['the name is unlike any, as of a sidecar', SERVICE + PODS + monitor('targetPort: envoy')],
+    ['the name has another number', SERVICE + PODS + monitor('targetPort: metrics2')],
+    ['a number is close', SERVICE + PODS + monitor('targetPort: 8081')],
+    ['other Pods of the Service have it', SERVICE + PODS + declaring('metircs', 'b') + TYPO],
+    ['no file has the Pods', SERVICE + TYPO],
+  ])('is not reported if %s', (_, files) => {
+    expect(codes(files)).not.toContain('selects-no-service');
+  });
+});
