@@ -106,6 +106,27 @@ it('follows unsaved edits, and files that are changed, deleted and added', async
   await shows('service.yaml', /new\.yaml:5\) has app=added/);
 });
 
+it('marks the label or selector that erases Endpoints, in closed and open files', async () => {
+  const addresses = 'subsets: [addresses: [ip: 192.0.2.7]]';
+  const endpoints = `apiVersion: v1\nkind: Endpoints\nmetadata: {name: cart}\n${addresses}\n`;
+  const kustomization = 'resources: [service.yaml, endpoints.yaml]\ncommonLabels: {a: b}\n';
+  const { open, type, close, save, shows } = await editor({
+    'kustomization.yaml': kustomization,
+    'service.yaml': SERVICE.replace('selector: {app: cart}', 'ports: [port: 80]'),
+    'endpoints.yaml': endpoints,
+  });
+  await open('endpoints.yaml', endpoints);
+  await shows('kustomization.yaml', /This label gives Service cart .* will erase them/);
+  await save('service.yaml', SERVICE);
+  await shows('service.yaml', /This Service has a selector/);
+  await shows('kustomization.yaml', /^(?!.*erase)/);
+  await type('endpoints.yaml', endpoints.replace(addresses, ''));
+  await shows('service.yaml', NONE);
+  await open('service.yaml', SERVICE);
+  await close('endpoints.yaml');
+  await shows('service.yaml', /This Service has a selector/);
+});
+
 it('holds back the marks that a keystroke causes in open and closed files, until a save', async () => {
   const files = {
     'pod.yaml': pod('cart'),

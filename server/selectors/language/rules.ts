@@ -179,6 +179,12 @@ export const DIAGNOSTICS = {
     needsBuild: true,
     reads: PORT_FIELDS,
   },
+  'selector-with-endpoints': {
+    severity: 'warning',
+    about: 'a Service that has both a selector and hand-written addresses',
+    needs: 'files',
+    reads: /^(?:selector|type|name|namespace|subsets)$/,
+  },
   'overlapping-workloads': {
     severity: 'information',
     about: "a workload whose selector also matches another workload's Pods",

@@ -278,6 +278,7 @@ export class ObjectIndex {
 
     if (object.monitoring?.selects) keys.push('servers');
     if (object.isNode === true) keys.push('nodes');
+    if (object.endpoints) keys.push('endpoints');
     for (const selection of selections) {
       const { purpose } = selection;
       keys.push(`${purpose} folder ${folder}`, `${purpose} in ${namespace}`);

@@ -82,7 +82,7 @@ export function afterSteps(
   return { ...built, id, steps };
 }
 
-function ownLabels(built: BuiltObject): ObjectId['labels'] {
+export function ownLabels(built: BuiltObject): ObjectId['labels'] {
   const { object } = built.source;
   const labels = labelsAfter(built, OWN_LABELS, object.ownLabels ?? object.labels);
   return labels && [...labels.values()].every(({ text }) => text !== null)
@@ -110,7 +110,7 @@ function textsOf(labels: BuiltLabels): Map<string, string> {
 }
 
 /** One map of labels at the end of the build. Undefined if a step may have written anything to it. */
-function labelsAfter(
+export function labelsAfter(
   { source, steps }: BuiltObject,
   map: FieldPath,
   written: ReadonlyMap<string, string>,

@@ -37,6 +37,8 @@ export interface FieldEdit {
   readonly mayBeInvalid?: boolean;
   /** The string that it writes. Undefined for a removal, null for anything else. */
   readonly text?: string | null | undefined;
+  /** It writes a list that is not empty. */
+  readonly hasItems?: boolean;
   readonly isJsonPatch?: boolean;
   /** Where it is written. */
   readonly span?: Span | undefined;
@@ -128,6 +130,8 @@ function fieldEdits(
   const text = mayBeInvalid || isOpen ? null : stringValue(at);
   const spreads = at && path.includes(SPREADS) ? spreadRequirements(tree, at, path) : [];
   const edit = { target, path, mayBeInvalid, text, span, ...(spreads.length > 0 && { spreads }) };
+  if (at && tree.items(at).length > 0) return [{ ...edit, hasItems: true }];
+
   const isLabelMap = /^(?:labels|matchLabels|\w*[sS]elector)$/.test(path.at(-1) ?? '');
   if (!at || !isMap(at.node) || !isLabelMap || mayBeInvalid) return [edit];
 

@@ -6,6 +6,7 @@ import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../.
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath, WORKLOAD_ENTRY } from './roles';
 import { GETS_SELECTOR } from '../../kustomize/buildSteps';
 import { readSelections } from './readSelections';
+import { summarizeEndpoints } from './summarizeEndpoints';
 import { summarizeGitOps } from './summarizeGitOps';
 import { summarizeMetadata } from './summarizeMetadata';
 import { requiredNodes } from './requiredNodes';
@@ -44,7 +45,8 @@ export function summarizeObject(
   });
   const gitOps = object.isBuiltIn ? undefined : summarizeGitOps(tree, value, kind);
   const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
-  const isNeeded = role !== 'other' || scales || gitOps || selections.length > 0;
+  const endpoints = object.isBuiltIn ? summarizeEndpoints(tree, value, kind) : undefined;
+  const isNeeded = role !== 'other' || scales || gitOps || endpoints || selections.length > 0;
   const monitoring = summarizeMonitoring(tree, value, kind, selectors);
   const spreads = selectors.flatMap((it) => (it.emptyMeaning === 'spread' ? it.requirements : []));
   const isNode = object.resource === 'nodes';
@@ -52,14 +54,12 @@ export function summarizeObject(
   if (!isNeeded && !monitoring && !isNode && kind !== WORKLOAD_ENTRY) return undefined;
 
   const name = untemplatedTextAt(tree, value, 'metadata.name');
-  const place = tree.fieldAt(value, role === 'other' ? 'spec.selector' : 'kind');
+  const place = tree.fieldAt(value, role === 'other' && !endpoints ? 'spec.selector' : 'kind');
   const ports = readPorts(tree, value, kind);
   const installs = role === 'operator' && readRelease(tree, value, kind);
   const spec = tree.field(value, 'spec');
-  const takesSelector =
-    isTarget(role) &&
-    GETS_SELECTOR.test(kind) &&
-    untemplatedTextAt(tree, value, 'spec.type') !== 'ExternalName';
+  const isExternalName = untemplatedTextAt(tree, value, 'spec.type') === 'ExternalName';
+  const takesSelector = isTarget(role) && GETS_SELECTOR.test(kind) && !isExternalName;
   const summary = {
     role,
     kind,
@@ -75,6 +75,8 @@ export function summarizeObject(
     ...(affinities.length > 0 && { affinities }),
     ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
     ...(scales && { scales }),
+    ...(endpoints && { endpoints }),
+    ...(isExternalName && { isExternalName }),
     ...(ports.length > 0 && { ports }),
     ...summarizePorts(tree, value, kind),
     ...summarizeMetadata(tree, value),
