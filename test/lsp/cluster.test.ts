@@ -260,7 +260,7 @@ describe('what was not compared', () => {
       { files: { 'kustomization.yaml': build } },
     ],
     [
-      'Not checked, since you may not list them: deployments.apps (in shop). To ask again, press Refresh in the side bar.',
+      'Not checked in shop, since you may not list them: deployments.apps. To ask again, press Refresh in the side bar.',
       { failures: { deployments: 403 } },
     ],
   ])('says once: %s', async (note, setup) => {
@@ -452,11 +452,21 @@ describe('asking once', () => {
     expect(found?.message).toMatch(isNamed ? /press Refresh/ : /Cluster: prod\.$/);
   });
 
+  it('says to check the name and the role if Pods are refused too', async () => {
+    const { open, lenses } = await editor(SHOP, { failures: { ...tenant(), pods: 403 } });
+    await open('api.yaml', API);
+    await expect
+      .poll(() => lenses('api.yaml'))
+      .toContain(
+        "Not checked in shop, since every list there got 403 Forbidden: check the namespace's name and your role. To ask again, press Refresh in the side bar.",
+      );
+  });
+
   it('reads only Pods where Deployments and Services are refused, unless the user asks', async () => {
     const { client, lists, showsLenses, later, save } = await withService(tenant());
     await showsLenses(
       COUNT,
-      expect.stringMatching(/services \(in shop\). No other kinds.*Refresh/),
+      expect.stringMatching(/^Not checked in shop, .* services\. No other kinds.*Refresh/),
     );
     await later(() => save('api.yaml'));
     await client.request('etcdList/namespaces', null);
@@ -647,7 +657,9 @@ describe('"Check selectors in cluster"', () => {
   it('does not ask for a namespace if one was typed', async () => {
     const { client } = await editor(SHOP, { failures: { services: 403, deployments: 403 } });
     const request = client.request('etcdList/checkCluster', { ...all, namespace: 'shop' });
-    expect((await refusalOf(request)).failure.sentence).toMatch(/^nothing could.*\(in shop\)\.$/i);
+    expect((await refusalOf(request)).failure.sentence).toMatch(
+      /^nothing could.* in shop, .*services\.$/i,
+    );
   });
 });
 

@@ -69,7 +69,7 @@ export function lintCluster(
       const notCompared = [...files.notCompared]
         .filter(([file]) => isReported?.(file))
         .map(([file, reason]) => ({ file, reason }));
-      const { cluster: name, unread } = reader.stored;
+      const { cluster: name, unread, refusedNamespaces } = reader.stored;
       const undecided = view.undecided(subject);
       const notChecked = unread.map(({ resource, namespace, reason }) => ({
         resource,
@@ -86,6 +86,7 @@ export function lintCluster(
           ...(reader.serverError && { error: describeError(reader.serverError, context).text }),
           read: reader.cost,
           notChecked,
+          refusedNamespaces,
           undecided,
           notCompared,
         },

@@ -110,6 +110,8 @@ export interface ClusterReport {
   readonly error?: string;
   readonly read: ReadCost;
   readonly notChecked: readonly Omit<Unread, 'target'>[];
+  /** The namespaces in which every list got 403. */
+  readonly refusedNamespaces: readonly string[];
   /** Number of selectors that match nothing that was read, but may match what was not. */
   readonly undecided: number;
   readonly notCompared: readonly { readonly file: string; readonly reason: Uncertainty }[];

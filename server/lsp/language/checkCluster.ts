@@ -55,7 +55,7 @@ export function registerCheckCluster(
       const found = await reportOn(view, entries, storedIn, severities, signal);
       const notes = [
         ...found.notes,
-        ...unreadLines(view.stored.unread),
+        ...unreadLines(view.stored.unread, view.stored.refusedNamespaces),
         ...undecidedLines(view.undecided(subject)),
         costText({ name: view.stored.cluster, read: reader.cost }),
       ];

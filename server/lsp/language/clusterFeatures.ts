@@ -144,12 +144,15 @@ export function clusterNote(cluster: OpenCluster, uri: string): string | undefin
   const gaps = view.stored.unread
     .filter(({ namespace }) => names.has(namespace))
     .filter((gap) => objects.some((object) => mayAffect(gap, object, changesLabels)));
-  const [unread] = unreadLines(gaps);
-  if (gaps.some(({ reason }) => reason === 'skipped')) {
+  const { refusedNamespaces } = view.stored;
+  const [unread] = unreadLines(gaps, refusedNamespaces);
+  const isRefused = gaps.some(({ namespace }) => refusedNamespaces.includes(namespace));
+  if (!isRefused && gaps.some(({ reason }) => reason === 'skipped')) {
     return `${unread}. No other kinds were tried there, except Pods. ${ASK_AGAIN}`;
   }
 
-  if (gaps.some(({ reason }) => reason === 'forbidden')) return `${unread}. ${ASK_AGAIN}`;
+  if (isRefused || gaps.some(({ reason }) => reason === 'forbidden'))
+    return `${unread}. ${ASK_AGAIN}`;
   if (unread !== undefined) return unread;
   if (cluster.store.isReadingFor(uri)) return undefined;
 

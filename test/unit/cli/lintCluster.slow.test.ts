@@ -149,7 +149,7 @@ describe('the stored objects', () => {
       const stored = [cart, service('cart', { app: 'catr' })];
       const { codes, stderr, report } = await lint(stored, { failures: { [kind]: 403 } });
       expect(codes).toEqual([]);
-      expect(stderr).toContain(`Not checked, since you may not list them: ${kind}`);
+      expect(stderr).toContain(`Not checked in shop, since you may not list them: ${kind}`);
       expect(report.undecided).toBe(1);
     },
   );

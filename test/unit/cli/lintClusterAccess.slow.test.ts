@@ -52,7 +52,7 @@ const page = (items: object[], token: string): [number, object] => [
   { kind: 'DeploymentList', apiVersion: 'apps/v1', metadata: { continue: token }, items },
 ];
 
-const NO_DEPLOYMENTS = 'the server failed to list them: deployments.apps (in shop)';
+const NO_DEPLOYMENTS = 'in shop, since the server failed to list them: deployments.apps';
 
 it('names the kinds of a group whose discovery fails, and checks the rest', async () => {
   const { output } = await lint(failing('/monitoring.coreos.com/v1', 503));
@@ -150,3 +150,47 @@ it.each(['shop', 'not-yet-created'])(
     expect(output).toContain('0 errors, 0 warnings');
   },
 );
+
+/** Lints as a user who may list only in `shop`. `elsewhere` answers some lists of other namespaces. */
+function lintAsTenant(args: string[], elsewhere: Override = () => undefined) {
+  const override: Override = (url, ...rest) => {
+    const isRefused = /\/namespaces($|\/(?!shop\/))/.test(url.pathname);
+    if (!isRefused) return undefined;
+    return elsewhere(url, ...rest) ?? [403, { kind: 'Status', code: 403 }];
+  };
+  return lint(override, args);
+}
+
+const REFUSED = "every list there got 403 Forbidden: check the namespace's name and your role";
+
+it('says in one sentence that every list in a misspelled namespace was refused', async () => {
+  const { code, output } = await lintAsTenant(['-n', 'shpo']);
+  expect(code).toBe(1);
+  expect(output.trim().split('\n')).toEqual([
+    expect.stringContaining(`nothing could be read from prod in shpo, since ${REFUSED}`),
+  ]);
+});
+
+it.each<[string, Override]>([
+  ['succeeds', ({ pathname }) => (pathname.endsWith('/jobs') ? page([], '') : undefined)],
+  ['fails in another way', failing('/jobs', 404)],
+])('names the refused resources if one list there %s', async (_, elsewhere) => {
+  const { output } = await lintAsTenant(['-n', 'shpo'], elsewhere);
+  expect(output).toContain('Not checked in shpo, since you may not list them: cronjobs.batch');
+  expect(output).not.toContain(REFUSED);
+});
+
+it("names first the namespace of a policy's peer, if every list there was refused", async () => {
+  const peer = {
+    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'egde' } },
+    podSelector: { matchLabels: { app: 'proxy' } },
+  };
+  const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
+  const policy = object('networking.k8s.io/v1 NetworkPolicy', 'cart', spec);
+  const { output } = await lintAsTenant([tempFolder({ 'policy.yaml': stringify(policy) })]);
+  expect(output.split('\n').filter((line) => line.startsWith('Not checked'))).toEqual([
+    `Not checked in egde, since ${REFUSED}`,
+    'Not checked, since you may not list them: namespaces (cluster-wide)',
+    'Not checked: 2 selectors with no match among the objects that were read',
+  ]);
+});

@@ -1,11 +1,12 @@
 /** Reads a cluster for a check, or says why nothing can be checked. `lint` and the editor both start here. */
 import { cellText } from '#common/text/escape';
+import { firstOf } from '#common/text/sentences';
 import type { IndexedObject } from '#selectors/language/across/objectIndex';
 import type { AppliedFiles } from './appliedFiles';
 import { CLUSTER_LIMITS, type ClusterReader } from './clusterReader';
-import { unreadLines } from './clusterText';
+import { ALL_REFUSED, unreadLines } from './clusterText';
 import { readCluster, type ClusterView, type Subject } from './clusterView';
-import { ALL, type StoredObjects } from './storedObjects';
+import { ALL, type StoredObjects, type Unread } from './storedObjects';
 
 export type ClusterCheck =
   /** `entries` are the objects to report on. */
@@ -45,8 +46,7 @@ export async function checkCluster(
 
   const view = await readCluster(reader, files, subject);
   if (isUnreadable(reader.stored)) {
-    const lines = [`nothing could be read from ${cluster}`, ...unreadLines(reader.stored.unread)];
-    return { kind: 'unreadable', lines };
+    return { kind: 'unreadable', lines: unreadableLines(reader.stored) };
   }
 
   // A Namespace is read only for its labels, and does not count as a checked object.
@@ -62,4 +62,15 @@ function isUnreadable({ objects, unread }: StoredObjects): boolean {
   // Many accounts may list Namespaces, and nothing in them.
   const isEmpty = objects.every(({ role }) => role === 'namespaces');
   return isEmpty && lacks('services') && lacks('deployments.apps');
+}
+
+function unreadableLines({ cluster, unread, refusedNamespaces }: StoredObjects): string[] {
+  const nothing = `nothing could be read from ${cellText(cluster)}`;
+  const isExplained = ({ namespace }: Unread): boolean =>
+    namespace === ALL || refusedNamespaces.includes(namespace);
+  if (refusedNamespaces.length > 0 && unread.every(isExplained)) {
+    return [`${nothing} in ${cellText(firstOf(refusedNamespaces))}, since ${ALL_REFUSED}`];
+  }
+
+  return [nothing, ...unreadLines(unread, refusedNamespaces)];
 }

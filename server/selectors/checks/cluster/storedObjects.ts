@@ -52,6 +52,15 @@ export class StoredObjects {
     return [ALL, namespace].some((each) => this.lists.has(`${each}/${resource}`));
   }
 
+  /** The namespaces in which every list got 403, as it does for a tenant who misspells the name. */
+  get refusedNamespaces(): string[] {
+    const isRefused = ({ reason }: Unread): boolean => ['forbidden', 'skipped'].includes(reason);
+    const listed = new Set([...this.lists].map((each) => each.split('/')[0]));
+    return [...Map.groupBy(this.unread, ({ namespace }) => namespace)]
+      .filter(([name, gaps]) => name !== ALL && !listed.has(name) && gaps.every(isRefused))
+      .map(([name]) => name);
+  }
+
   /** Whether every object is known that a selector could select there. */
   isComplete(target: Target, namespace: string): boolean {
     const isRead = target === 'pods' ? this.podNamespaces.has(namespace) : this.has(namespace);
