@@ -56,6 +56,7 @@ export interface Workbench {
   readonly openSection: (page: string, anchor: string) => Promise<void>;
   runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
   confirm(params: Params<'confirmUnlimited'>): Promise<boolean>;
+  showNamespaceUsage(params: Params<'showNamespaceUsage'>): Promise<void>;
   showHistory(subject: Params<'showHistory'>): Promise<void>;
   showRecovery(params: Params<'showRecovery'>, token: CancellationToken): Promise<void>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
@@ -272,6 +273,7 @@ export class Bridge {
       keepColumns: ({ resource, choice }) =>
         this.columnChoices.keep(resource, choice).then(nothing),
       commands: ask('etcdList/commands'),
+      showNamespaceUsage: (params) => workbench.showNamespaceUsage(params).then(nothing),
       showHistory: (subject) => workbench.showHistory(subject).then(nothing),
       showRecovery: (params, token) => workbench.showRecovery(params, token).then(nothing),
       openObject: (params, token) => workbench.openObject(params, token).then(nothing),

@@ -46,6 +46,11 @@ export function createWorkbench(
         { ...params, key: row.key, reveal: false, ...(row.foundIn && { field: row.foundIn }) },
         token,
       ),
+    showNamespaceUsage: async ({ namespace, handle: { source } }) => {
+      // The command takes a row of the side bar.
+      const row = { kind: 'namespace', resource: '', namespace, source };
+      await commands.executeCommand(names.showNamespaceUsage, row);
+    },
     showHistory: (subject) => historyView.show(subject),
     showRecovery: async ({ row, ...params }, token) => {
       const recovery = await objects.recoveryOfRow(

@@ -152,6 +152,7 @@ export interface PanelRequests {
   };
   summary: { params: PanelRequests['openObject']['params']; result: ObjectSummary };
   showRecovery: PanelRequests['openObject'];
+  showNamespaceUsage: { params: WithHandle<{ readonly namespace: string }>; result: null };
   showHistory: { params: WithHandle<HistorySubject>; result: null };
   decodeToken: { params: DecodeTokenParams; result: TokenFacts };
   encodeToken: { params: EncodeTokenParams; result: TokenFacts };

@@ -60,6 +60,13 @@ export class RowActions {
     };
   }
 
+  showNamespaceUsage({ name: namespace }: WatchedRow): void {
+    const { run } = this.store.state;
+    if (!run || reportOtherConnection(this.store)) return;
+
+    send(this.store, this.rpc, 'showNamespaceUsage', { namespace, handle: handleOfRun(run) });
+  }
+
   showHistory({ key }: WatchedRow): void {
     const { run } = this.store.state;
     if (!run || reportOtherConnection(this.store)) return;

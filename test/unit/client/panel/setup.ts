@@ -45,6 +45,7 @@ export function surroundings(server: FakeServer) {
     runCommand: vi.fn(() => Promise.resolve()),
     confirm: vi.fn(() => Promise.resolve(true)),
     showRecovery: vi.fn(() => Promise.resolve()),
+    showNamespaceUsage: vi.fn(() => Promise.resolve()),
     showHistory: vi.fn(() => Promise.resolve()),
     openObject: vi.fn(() => Promise.resolve()),
     compare: vi.fn(() => Promise.resolve()),

@@ -24,6 +24,15 @@ it('offers history only where the source has it', () => {
   expect(menuOf(data.row(1), columns, without)).not.toContain('Show history');
 });
 
+it.each([
+  ['namespaces', 'Namespace', true],
+  ['namespaces.bus.example.com', 'Namespace', false],
+  ['nodes', 'Node', false],
+])('offers what fills a row of %s only for a Namespace', (resource, one, isOffered) => {
+  const columns = { resource, headers: [], kind: { one, many: `${one}s` } };
+  expect(menuOf(data.row(1), columns).join().includes('Show what fills etcd')).toBe(isOffered);
+});
+
 it('offers a kubectl command for each decoded object', () => {
   const columns = { resource: 'pods', headers: [] };
   expect(menuOf(data.row(0), columns)).toContain('Copy as kubectl');

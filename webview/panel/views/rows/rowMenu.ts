@@ -61,7 +61,14 @@ function linksFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
     text: linkTitles[name],
     act: () => void controller.rows.followLink(name, row),
   }));
-  return [null, ...items];
+  const [kind, group] = typeOf(row, columns);
+  if (kind !== 'Namespace' || group !== '') return [null, ...items];
+
+  const usage = {
+    text: "Show what fills etcd (lists Secrets' metadata)",
+    act: () => controller.rows.showNamespaceUsage(row),
+  };
+  return [null, usage, ...items];
 }
 
 /** What follows the first dot of a name such as `deployments.apps`. */
