@@ -158,6 +158,8 @@ export interface ListColumns {
 export const ColumnChoice = record({
   /** Column names. If absent, shows the columns that fit. */
   shown: v.exactOptional(texts(200, 1000)),
+  /** The keys of the labels that have a column. They leave the other columns automatic. */
+  labels: v.exactOptional(texts(200)),
   /** The user has not chosen NAMESPACE either way, so a list of several namespaces shows it. */
   isNamespaceAutomatic: v.exactOptional(flag),
   /** Widths of resized columns, in pixels. */
@@ -317,6 +319,8 @@ export const CommandsParams = record({
   ...queryMembers,
   /** Whether the query follows its tokens to the end. */
   follow: v.exactOptional(flag),
+  /** The keys for `-L`. */
+  labelColumns: v.exactOptional(texts(1000)),
   /** The query's own `--context` and `--kubeconfig`, which replace the open connection. */
   cluster: v.exactOptional(record({ context: text(), kubeconfig: v.optional(text()) })),
   /** The query reads that context's namespace, in place of `namespace`. */
