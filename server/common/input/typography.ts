@@ -22,6 +22,8 @@ export function typographic(character: string): Typographic | undefined {
   return found && { name: found[1], plain: found[2] };
 }
 
+export const startsWithCurlyQuote = (text: string): boolean => /^[\u2018-\u201f]/.test(text);
+
 export const TYPOGRAPHIC = new RegExp(KINDS.map(([{ source }]) => source).join('|'));
 
 const EACH_TYPOGRAPHIC = new RegExp(TYPOGRAPHIC, 'g');

@@ -12,6 +12,7 @@ import { StoreError } from '#engine/store/errors';
 import { requestProblems } from '#engine/store/options/requestOptions';
 import { parseRequestedVersion } from '#engine/store/options/resourceVersion';
 import { diagnostic } from '../diagnostics';
+import { startsWithCurlyQuote } from '#common/input/typography';
 import { firstSentence } from '../firstSentence';
 
 /** As the user wrote them, under the API's names. A missing option is not checked. */
@@ -69,9 +70,16 @@ function checkNamespace(namespace: string): OptionProblem[] {
   const [odd] = namespaceNameErrors(namespace);
   if (odd === undefined) return [];
 
-  return [
-    { option: 'namespace', code: 'no-effect', message: `No namespace has this name: ${odd}` },
-  ];
+  const message = `No namespace has this name: ${adviseNamespace(namespace) ?? odd}`;
+  return [{ option: 'namespace', code: 'no-effect', message }];
+}
+
+/** Names what a document left in a namespace's name. */
+function adviseNamespace(namespace: string): string | undefined {
+  if (startsWithCurlyQuote(namespace)) return 'remove the curly quotes.';
+  return /^[<{[].*[>}\]]$/.test(namespace)
+    ? 'it is a placeholder, so fill in the name.'
+    : undefined;
 }
 
 const WRITE_WHOLE_NUMBER = 'write a whole number of at most 9223372036854775807, such as 500';

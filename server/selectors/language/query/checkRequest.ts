@@ -337,6 +337,7 @@ function remarksOf(request: ParsedRequest): Partial<QueryRequest> {
     ...(followedBy && { followedBy }),
     ...(request.isSorted && { isSorted: true }),
     ...(request.printsPart && { printsPart: true }),
+    ...(request.labelColumns && { labelColumns: request.labelColumns }),
     ...(events &&
       isTrueOption(options.get('watch')) && { sendInitialEvents: isTrueOption(events) }),
   };

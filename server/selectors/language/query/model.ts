@@ -37,6 +37,8 @@ export interface RequestRemarks {
   readonly isSorted?: true;
   /** kubectl prints only names or fields, as with `-o name`, and still downloads whole objects. */
   readonly printsPart?: true;
+  /** The keys of kubectl's `-L`. */
+  readonly labelColumns?: readonly string[];
 }
 
 /** What etcd's log says of the answer to a range. */

@@ -1,4 +1,5 @@
 /** Advice for a field that cannot be selected by, and for a field that is written as a label. */
+import { startsWithCurlyQuote } from '#common/input/typography';
 import { truncate } from '#common/text/escape';
 import { resourcesWithField, type KnownSelectableFields } from './selectableFields';
 
@@ -16,6 +17,7 @@ export function unknownFieldAdvice(
 ): string {
   if (/^metadata\.labels\b/.test(field)) return 'Labels are not fields: use a label selector (-l).';
   if (field !== field.trim()) return 'Spaces count as part of the field or value.';
+  if (startsWithCurlyQuote(field)) return 'Curly quotes are not allowed in a selector.';
 
   const ofEvents = eventFieldAdvice(field);
   if (ofEvents !== undefined) {

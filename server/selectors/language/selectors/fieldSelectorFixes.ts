@@ -27,6 +27,7 @@ function punctuation(text: string): Repair[] {
   // Each pattern looks at a run of spaces only once: `(?<!\s)` keeps it from starting within one.
   return [
     ...replaceAll('Remove spaces', text, /(?<!\s)\s+(?=[=!,]|$)|(?<=[=,])\s+|^\s+/g, ''),
+    ...replaceAll('Remove quotes', text, /^[\u2018\u201c](.*)[\u2019\u201d]$/g, '$1'),
     ...replaceAll(
       'Remove quotes',
       text,

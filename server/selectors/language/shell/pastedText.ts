@@ -1,12 +1,35 @@
-/** Finds typographic spaces and dashes in commands pasted from documents and chats. */
+/** Finds typographic spaces, dashes and placeholders in commands pasted from documents and chats. */
 import { typographic } from '#common/input/typography';
 import { diagnostic, type Diagnostic, spanFix } from '../diagnostics';
 import type { ShellWord } from '#common/shell/words';
+import type { Span } from '#common/sourceText/span';
 
 /** Blanks that no shell splits words at. */
 const ODD_BLANK = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;
 /** Hyphens and dashes that begin no flag. */
 const ODD_HYPHEN = /^[\u2010-\u2015\u2212](?=[A-Za-z])/;
+
+/** A runbook's `<namespace>` or `<pod name>`, unlike the redirections `<in >out`. */
+const PLACEHOLDER = /^<[A-Za-z](?:[\w -]{0,60}\w)?>/;
+const MAX_PLACEHOLDER_LENGTH = 64;
+
+/** Reports the first of these shell operators that begins a placeholder. */
+export function findPlaceholder(
+  text: string,
+  operators: readonly { readonly span: Span }[],
+): Diagnostic | undefined {
+  for (const {
+    span: { start },
+  } of operators) {
+    const [name] = PLACEHOLDER.exec(text.slice(start, start + MAX_PLACEHOLDER_LENGTH)) ?? [];
+    if (name === undefined) continue;
+
+    const message = `Fill in ${name}: replace this placeholder with the real name or value.`;
+    return diagnostic('query', message, { start, end: start + name.length });
+  }
+
+  return undefined;
+}
 
 /** Reports the first typographic space and the first typographic dash of a command, outside quotes. */
 export function pastedTextDiagnostics(text: string, words: readonly ShellWord[]): Diagnostic[] {

@@ -54,6 +54,46 @@ describe('a pasted request', () => {
     expect(members.filter((name) => !(name in queryMembers))).toEqual([]);
   });
 
+  it('has the keys of every -L, without a warning', async () => {
+    const pasted = await paste('kubectl get pods -A -L app,tier, --label-columns=zone');
+    expect(pasted).toMatchObject({ labelColumns: ['app', 'tier', 'zone'] });
+    expect(pasted).not.toHaveProperty('warnings');
+  });
+
+  it.each([
+    ['kubectl get pods -l “app=web”', /^Curly quotes are not allowed here: [^(]+$/],
+    ['kubectl get pods -l ‘app in (a, b)’', /^Curly quotes/],
+    ['kubectl get pods -l “app=web, tier=db”', /^Curly quotes/],
+    ['list pods --field-selector=“status.phase=Running”', /^Curly quotes/],
+    ['kubectl get pods -l app=-web', /^"-web" is not a valid label value/],
+    ['kubectl get pods -n <namespace>', /^Fill in <namespace>: /],
+    ['list pods --namespace=<your namespace> -l a=b', /^Fill in <your namespace>: /],
+    ['kubectl get pods -l app=<name>', /^Fill in <name>: /],
+    ['kubectl get pods <in >out', /^This text does not run/],
+    ['kubectl get pods -l a<1,b>2', /^< is a shell operator/],
+    ['kubectl logs -l app=web --tail=10', /so kubectl logs does not run\.$/],
+    ['kubectl -n shop events --for pod/web', /so kubectl events does not run\.$/],
+    ['kubectl delete pods -l a=b', /so kubectl delete does not run\.$/],
+    ['kubectl --tokn sesame get pods', /^unknown flag: --tokn/],
+    ['kubectl S3cret pods', /^Only kubectl get is supported\.$/],
+  ])('says what is wrong with %s', async (text, problem) => {
+    expect(await paste(text)).toEqual({ problem: expect.stringMatching(problem) as string });
+  });
+
+  it.each([
+    ['kubectl get pods -n “shop”', 'remove the curly quotes.'],
+    ["kubectl get pods -n '<namespace>'", 'it is a placeholder, so fill in the name.'],
+    ['GET /api/v1/namespaces/{namespace}/pods', 'it is a placeholder, so fill in the name.'],
+  ])('warns of the namespace of %s', async (text, advice) => {
+    expect(await paste(text)).toMatchObject({
+      warnings: [`No namespace has this name: ${advice}`],
+    });
+  });
+
+  it.each(['“a”', "'<pod>'"])('still searches for %s', async (text) => {
+    expect(await paste(`list pods --contains ${text}`)).toHaveProperty('query.contains');
+  });
+
   it("says that a command without a namespace reads its context's", async () => {
     const pasted = await paste('kubectl --context shop get pods');
     expect(pasted).toMatchObject({ context: 'shop', usesContextNamespace: true });

@@ -107,7 +107,16 @@ describe('kubectl get', () => {
   it.each([
     ['kubectl get', 'kubectl', 'Required resource not specified.'],
     ['kubectl', 'kubectl', 'Only kubectl get is supported.'],
-    ['kubectl list pods -A', 'list', 'Only kubectl get is supported.'],
+    [
+      'kubectl list pods -A',
+      'list',
+      'Only kubectl get is supported, so kubectl list does not run.',
+    ],
+    [
+      'kubectl logs web --tail 1',
+      'logs',
+      'Only kubectl get is supported, so kubectl logs does not run.',
+    ],
     [
       'kubectl get pods,svc -A',
       'pods,svc',
@@ -386,6 +395,11 @@ describe('resource names', () => {
 describe('a fix that deletes part of a shell word', () => {
   it.each([
     ['kubectl get pods -A -l “app=x”', 'Remove quotes', 'kubectl get pods -A -l app=x'],
+    [
+      'kubectl get pods -A --field-selector “spec.nodeName=a”',
+      'Remove quotes',
+      'kubectl get pods -A --field-selector spec.nodeName=a',
+    ],
     ['kubectl get pods -A -l app=*', 'Match any value', 'kubectl get pods -A -l app'],
     ['kubectl get pods -A -l a,a', 'Remove', 'kubectl get pods -A -l a'],
     ['kubectl get pods -A -l a,,b', 'Remove extra commas', 'kubectl get pods -A -l a,b'],
