@@ -162,13 +162,13 @@ export class ListPanel {
 
   region = (name: string): Locator => this.frame.getByRole('region', { name, exact: true });
 
-  /** Presses a button under ⋯. Closes ⋯ again if it was closed, unless a dialog takes the focus. */
+  /** Presses a button under ⋯. That closes ⋯. */
   async pressInMore(name: 'Details' | 'Pin' | 'Save as query'): Promise<void> {
     const more = this.button('More');
     const isFolded = (await more.getAttribute('aria-expanded')) !== 'true';
     if (isFolded) await more.click();
     await this.button(name).click();
-    if (isFolded && name !== 'Save as query') await more.click();
+    await this.frame.locator('#more').waitFor({ state: 'hidden' });
   }
 
   /** Expands the options under ⋯. */

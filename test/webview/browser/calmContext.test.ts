@@ -138,6 +138,6 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await expect.poll(() => panel.host.called('etcdCost')).toHaveLength(2);
     await panel.settled();
     expect(await counters.count()).toBe(0);
-    await panel.page.locator('#run:focus').waitFor();
+    await panel.page.locator('#more-button[aria-expanded=false]:focus').waitFor();
   });
 });

@@ -43,8 +43,8 @@ it.skipIf(noBrowser)('fits every tab into the width of the panel', async () => {
     await panel.tab(tab).click();
     await checkWidths(panel, tab);
   }
-  await panel.unfold('More');
   await panel.unfold('Details');
+  await panel.unfold('More');
   await checkWidths(panel, 'Details');
   expect(panel.faults).toEqual([]);
 });

@@ -104,13 +104,11 @@ export class Panel {
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
   }
 
-  /** Presses a button under ⋯, and leaves ⋯ as it was. */
+  /** Presses a button under ⋯, which then closes. */
   async pressInMore(name: string): Promise<void> {
-    const more = this.button('More');
-    const isFolded = (await more.getAttribute('aria-expanded')) !== 'true';
-    if (isFolded) await more.click();
+    await this.unfold('More');
     await this.button(name).click();
-    if (isFolded) await more.click();
+    await this.page.locator('#more').waitFor({ state: 'hidden' });
   }
 
   /** Tries until it works: the library's buttons take the focus only a frame after they are enabled. */

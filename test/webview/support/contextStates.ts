@@ -68,8 +68,8 @@ export const contextStates: readonly PageState[] = [
     prepare: withContext(forbidden),
     reach: async (panel) => {
       await allPages(panel);
-      await panel.unfold('More');
       await panel.unfold('Details');
+      await panel.unfold('More');
       await panel.tab('Requests').click();
     },
   },

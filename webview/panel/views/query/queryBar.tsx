@@ -300,7 +300,10 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
         checked={query.skipUnreadable}
         onChange={(skipUnreadable) => controller.form.edit({ skipUnreadable })}
       />
-      <Button hidden={lacks(status, 'compare')} onClick={() => controller.lists.compare()}>
+      <Button
+        hidden={lacks(status, 'compare')}
+        onClick={closingMore(controller, () => controller.lists.compare())}
+      >
         Compare ways to read…
       </Button>
       <RunActions {...view} />
@@ -308,11 +311,24 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
         text="History"
         class="history"
         side="at-end"
-        entries={() => historyEntries(controller)}
+        entries={() =>
+          historyEntries(controller).map(
+            (entry) => entry && { ...entry, act: closingMore(controller, entry.act) },
+          )
+        }
       />
     </div>
   );
 }
+
+/** Makes an action close ⋯ first, which would otherwise take the room of the action's result. */
+const closingMore =
+  ({ store }: Controller, act: () => unknown) =>
+  (): void => {
+    store.dispatch({ type: 'more', open: false });
+    focusById('more-button');
+    act();
+  };
 
 const MenuButton = (props: ComponentProps<'button'>): VNode => (
   <button type="button" class="menu-button" {...props} />
@@ -326,7 +342,11 @@ function RunActions({ state, controller }: ViewProps): VNode {
   const isRunPinned = run !== null && isPinned(run, pinned);
   return (
     <div class="run-actions" hidden={!run || run.failure !== null}>
-      <MenuButton id="details" aria-expanded={detailsOpen} onClick={toggleDetails}>
+      <MenuButton
+        id="details"
+        aria-expanded={detailsOpen}
+        onClick={closingMore(controller, toggleDetails)}
+      >
         Details
       </MenuButton>
       <MenuButton
@@ -334,21 +354,21 @@ function RunActions({ state, controller }: ViewProps): VNode {
         title="Keep the figures of this run, to compare the next ones with it"
         hidden={!canPin(run)}
         aria-pressed={isRunPinned}
-        onClick={() => store.dispatch({ type: 'pin', isOn: !isRunPinned })}
+        onClick={closingMore(controller, () => store.dispatch({ type: 'pin', isOn: !isRunPinned }))}
       >
         Pin
       </MenuButton>
       <MenuButton
         title="Append this list to a query file"
         hidden={!canPin(run)}
-        onClick={() => void outputs.saveQuery()}
+        onClick={closingMore(controller, () => outputs.saveQuery())}
       >
         Save as query
       </MenuButton>
       <MenuButton
         title="Run the list again, and read the API server's /metrics before and after it"
         hidden={!offersCounters(state)}
-        onClick={() => void controller.lists.runWithCounters()}
+        onClick={closingMore(controller, () => controller.lists.runWithCounters())}
       >
         Run with server counters
       </MenuButton>
