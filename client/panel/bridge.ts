@@ -51,6 +51,7 @@ export interface Workbench {
   save(params: Params<'export'>): Promise<boolean>;
   /** Appends the query to a query file that the user chooses. */
   saveQuery(text: string): Promise<void>;
+  pickLabel(params: Params<'pickLabel'>): Promise<string | null>;
   showLog(): void;
   openSetting(id: string): Promise<void>;
   readonly openSection: (page: string, anchor: string) => Promise<void>;
@@ -272,6 +273,7 @@ export class Bridge {
       stopWatchCache: ask('etcdList/stopWatchCache'),
       keepColumns: ({ resource, choice }) =>
         this.columnChoices.keep(resource, choice).then(nothing),
+      pickLabel: (params) => workbench.pickLabel(params),
       commands: ask('etcdList/commands'),
       showNamespaceUsage: (params) => workbench.showNamespaceUsage(params).then(nothing),
       showHistory: (subject) => workbench.showHistory(subject).then(nothing),

@@ -1,5 +1,7 @@
 /** VS Code services for the panel: clipboard, files and dialogs. */
-import { commands, env, type LogOutputChannel } from 'vscode';
+import { commands, env, window, type LogOutputChannel } from 'vscode';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
 import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/messages/panel';
 import type { LargeReads } from '../common/largeReads';
@@ -34,6 +36,15 @@ export function createWorkbench(
     },
     save: ({ format, text, suggestedName }) => saveFile(suggestedName, text, filters[format]),
     saveQuery,
+    pickLabel: async ({ keys }) => {
+      const items = keys.map(([key, rows]) => ({
+        key,
+        label: cellText(key),
+        description: counted(rows, 'row'),
+      }));
+      const picked = await window.showQuickPick(items, { title: 'Show a label as a column' });
+      return picked?.key ?? null;
+    },
     showLog: () => log.show(),
     openSetting,
     openSection,

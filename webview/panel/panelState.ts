@@ -86,6 +86,8 @@ export interface PanelState {
   readonly watchCaches: readonly WatchCacheInfo[];
   /** The user's column choices for each resource. */
   readonly columnChoices: PanelStart['columnChoices'];
+  /** The keys of a pasted `-L`, and the query that they came with. They are never stored. */
+  readonly pastedLabels: { readonly query: ListQuery; readonly keys: readonly string[] } | null;
   /** Increases whenever the connection changes, so that stale responses can be dropped. */
   readonly connectionNumber: number;
 }

@@ -31,6 +31,7 @@ import {
   type Continuation,
   type Run,
 } from './run/run';
+import { pastedLabelsFor } from './rows/labelColumns';
 import { afterRename, withAddresses } from './run/afterRename';
 import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
 import { restoredRuns, withKeptPin, type SavedState } from './savedState';
@@ -87,6 +88,8 @@ export type Message =
   | { readonly type: 'server'; readonly recovered: boolean; readonly failure?: Failure }
   | { readonly type: 'trouble'; readonly failure: Failure | null }
   | { readonly type: 'pastedErrors'; readonly errors: readonly ErrorAdvice[] }
+  | { readonly type: 'pastedLabels'; readonly keys: readonly string[] }
+  | { readonly type: 'dropPastedLabel'; readonly key: string }
   | TokenMessage
   | ExplainMessage;
 
@@ -126,6 +129,7 @@ export function initialState(saved?: SavedState): PanelState {
     counting: false,
     watchCaches: [],
     columnChoices: {},
+    pastedLabels: null,
     connectionNumber: 0,
   };
 }
@@ -190,10 +194,17 @@ export function reduce(state: PanelState, message: Message): PanelState {
       return { ...state, trouble: message.failure && { ...message.failure } };
     case 'pastedErrors':
       return { ...state, pastedErrors: message.errors, trouble: null };
+    case 'pastedLabels':
+      return { ...state, pastedLabels: { query: state.query, keys: message.keys } };
+    case 'dropPastedLabel':
+      return { ...state, pastedLabels: withoutLabel(state.pastedLabels, message.key) };
     default:
       return reduceHost(state, message);
   }
 }
+
+const withoutLabel = (pasted: PanelState['pastedLabels'], key: string): typeof pasted =>
+  pasted && { ...pasted, keys: pasted.keys.filter((each) => each !== key) };
 
 const withPin = (state: PanelState, isPinAutomatic: boolean): PanelState =>
   canPin(state.run) ? { ...state, pinned: figuresOf(state.run), isPinAutomatic } : state;
@@ -293,6 +304,7 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
         ...edited(state, { ...emptyQuery, ...message.entry.query }),
         run: pastRun(message.entry),
         view: message.entry.view ?? PLAIN_VIEW,
+        pastedLabels: null,
         pinned: pinBeside(state, message.entry.query),
         watch: noWatch,
         intended: intendedByPast(state, message.entry),
@@ -343,6 +355,9 @@ function returned(
 type Begin = Extract<Message, { type: 'run' }>;
 
 function begun(state: PanelState, message: Begin): PanelState {
+  // A link brings its own view, and Back returns from it to the pasted columns.
+  const isOtherList = message.cause === 'fresh' && !message.view;
+  const endsPaste = isOtherList && pastedLabelsFor(state, message.query).length === 0;
   return {
     ...state,
     // A failed count also starts a run, so the server may still be down.
@@ -352,6 +367,7 @@ function begun(state: PanelState, message: Begin): PanelState {
     counting: false,
     tab: message.cause === 'nextPage' ? state.tab : tabForNewList(state),
     run: started(state, message),
+    pastedLabels: endsPaste ? null : state.pastedLabels,
     view: message.cause === 'fresh' ? viewOfNewList(state, message) : state.view,
     pinned: pinBeside(state, message.query),
     watch: message.cause === 'fresh' ? noWatch : state.watch,

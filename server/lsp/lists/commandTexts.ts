@@ -28,6 +28,8 @@ interface CommandParts {
   readonly connection: SourceAccess | undefined;
   /** All tokens are followed to the end. */
   readonly follow: boolean;
+  /** The keys of the labels that a table shows as columns. */
+  readonly labelColumns?: readonly string[] | undefined;
 }
 
 type ParsedParts = CommandParts & { readonly options: ListOptions };
@@ -126,6 +128,7 @@ function kubectlCommand(parts: CommandParts, rawPath?: string): string {
   const isDirect = connection === undefined || 'context' in connection;
   const word = isDirect ? programWord : untrustedShellWord;
   const get = ['kubectl get', ...(rawPath ? ['--raw', word(rawPath)] : getArgs(parts, word))];
+  if (!rawPath) get.push(...labelColumnsFlag(parts, word));
   if (isDirect) return keepSlashes([...get, ...contextFlags(connection, word)].join(' '));
 
   const serve = query.skipUnreadable ? 'etcd-list serve --skip-unreadable' : 'etcd-list serve';
@@ -154,6 +157,9 @@ function chunkSizeFlag({ limit: text }: ListQuery, follow: boolean): string[] {
   if (limit <= 0n) return ['--chunk-size=0'];
   return follow && limit !== 500n ? [`--chunk-size=${limit.toString()}`] : [];
 }
+
+const labelColumnsFlag = ({ labelColumns }: CommandParts, word: Quote): string[] =>
+  labelColumns ? [`-L ${word(labelColumns.join(','))}`] : [];
 
 function namespaceFlag(
   { namespace }: ListQuery,
@@ -199,7 +205,7 @@ function queryFileBlock(parts: CommandParts): string {
 function etcdListCommand(parts: CommandParts): string {
   const { query, target } = parts;
   const word = untrustedShellWord;
-  const flags = requestFlags(parts, word);
+  const flags = [...requestFlags(parts, word), ...labelColumnsFlag(parts, word)];
   if ((parseLimit(query.limit) ?? 0n) <= 0n) flags.push('--chunk-size=0');
   if (query.serveFrom !== undefined) flags.push('--serve-from=watch-cache');
   return withSource(['etcd-list get', word(target.name), ...flags], parts);

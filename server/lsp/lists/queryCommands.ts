@@ -4,6 +4,7 @@ import { asksEachKind } from '#protocol/connections/sources';
 import type { ListQuery, QueryCommands } from '#protocol/model';
 import type { ListTarget } from '#engine/lists/targets/target';
 import { commandTexts, withoutNamespace } from './commandTexts';
+import type { SourceAccess } from '../connections/accessFlags';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import { knownTarget } from '../knownTargets';
@@ -13,11 +14,11 @@ import type { Router } from '../router';
 
 export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
   router.handle('etcdList/commands', async (params, { signal, connection }) => {
-    const { follow = false, cluster, usesContextNamespace, ...query } = params;
+    const { follow = false, cluster, usesContextNamespace, labelColumns, ...query } = params;
     const target = await findQueryTarget(query, connection, signal);
     if (!cluster) await connection?.requireSameCluster?.();
     if (!cluster || !usesContextNamespace || !target.namespaced) {
-      return commandsFor(query, target, connection, follow, cluster);
+      return commandsFor(query, target, connection, follow, { access: cluster, labelColumns });
     }
 
     // We never open a kubeconfig whose path comes from the workspace.
@@ -27,7 +28,7 @@ export function registerQueryCommands(router: Router, holder: ConnectionHolder):
       return withoutNamespace({ query, target, connection: cluster, follow });
     }
 
-    return commandsFor({ ...query, namespace }, target, connection, follow, cluster);
+    return commandsFor({ ...query, namespace }, target, connection, follow, { access: cluster });
   });
 }
 
@@ -41,19 +42,25 @@ async function readNamespace(context: string, signal: AbortSignal): Promise<stri
   return namespace === '' ? (podNamespace(process.env) ?? 'default') : namespace;
 }
 
+interface CommandOptions {
+  /** Replaces the open connection in the commands. */
+  readonly access?: SourceAccess | undefined;
+  readonly labelColumns?: readonly string[] | undefined;
+}
+
 export function commandsFor(
   query: ListQuery,
   target: ListTarget,
   connection: OpenConnection | undefined,
   follow: boolean,
-  access = connection?.access,
+  { access = connection?.access, labelColumns }: CommandOptions = {},
 ): QueryCommands {
   const request = toListRequest(query, follow);
 
   // Only etcdctl's command needs the fields parsed, and an API server may know more of them.
   const hasKeys = connection?.source.cannot.keys === undefined;
   const { options } = listForTarget(hasKeys ? request : { ...request, fieldSelector: '' }, target);
-  return commandTexts({ query, target, options, connection: access, follow });
+  return commandTexts({ query, target, options, connection: access, follow, labelColumns });
 }
 
 async function findQueryTarget(

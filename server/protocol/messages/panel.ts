@@ -135,6 +135,11 @@ export interface PanelRequests {
     params: { readonly resource: string; readonly choice: ColumnChoice | null };
     result: null;
   };
+  /** Asks the user for one of these label keys, each given with its number of rows. Null if dismissed. */
+  pickLabel: {
+    params: { readonly keys: readonly (readonly [key: string, rows: number])[] };
+    result: string | null;
+  };
   commands: { params: WithHandle<CommandsParams>; result: QueryCommands };
   openObject: {
     params: {

@@ -8,6 +8,19 @@ export function byText(a: string, b: string): number {
 /** Compares two strings of digits by value, however long they are. */
 export const byDigits = (a: string, b: string): number => a.length - b.length || byText(a, b);
 
+const isDigit = (character: string): boolean => character >= '0' && character <= '9';
+
+/** Compares two texts, and the numbers in them by value, so that `node-9` comes before `node-11`. */
+export function byTextAndNumbers(a: string, b: string): number {
+  let at = 0;
+  while (at < a.length && a[at] === b[at]) at++;
+
+  // The texts may begin to differ in the middle of a number.
+  while (isDigit(a.charAt(at - 1))) at--;
+  const [one, two] = [/^\d+/.exec(a.slice(at)), /^\d+/.exec(b.slice(at))];
+  return (one && two ? byDigits(one[0], two[0]) : 0) || byText(a, b);
+}
+
 /** In seconds. */
 const units: Readonly<Record<string, number>> = { y: 31_536_000, d: 86_400, h: 3600, m: 60, s: 1 };
 
@@ -55,5 +68,5 @@ export function byCell(a: string, b: string, isTime = false): number {
   if (address !== otherAddress) return byText(address, otherAddress);
 
   const [one = Infinity, two = Infinity] = [cellValue(a, isTime), cellValue(b, isTime)];
-  return one === two ? byText(a, b) : one - two;
+  return one === two ? byTextAndNumbers(a, b) : one - two;
 }

@@ -4,7 +4,7 @@ import { bytesText } from '#common/text/numbers';
 import { labelsText } from '#common/text/rows';
 import { age } from '#common/text/time';
 import type { ColumnChoice, ListColumns, ListRow } from '../model';
-import { byCell, byDigits, byText, isTimeColumn } from './cellOrder';
+import { byCell, byDigits, byText, byTextAndNumbers, isTimeColumn } from './cellOrder';
 import { cellState, type CellState } from './cellStates';
 
 export type CompareRows = (a: ListRow, b: ListRow) => number;
@@ -20,7 +20,7 @@ export interface GridColumn {
   readonly copy: (row: ListRow) => string;
   /** The text to display; defaults to the copied value. */
   readonly text?: (row: ListRow, now: number) => string;
-  /** Defaults to the order of the copied values as texts. */
+  /** Defaults to the order of the copied values as texts with numbers. */
   readonly compare?: CompareRows;
   /** Filter searches its copied value, even while the column is hidden. */
   readonly isSearched?: true;
@@ -33,7 +33,7 @@ export interface GridColumn {
 
 /** The CSS classes of a column's cells. A column that every object has uses its id. */
 export const columnClass = ({ id, cell }: GridColumn): string =>
-  `cell ${cell === undefined ? id : 'own'}`;
+  `cell ${cell === undefined && !isLabelColumn(id) ? id : 'own'}`;
 
 /** A cell's text. Escapes line breaks and direction marks, which could stretch a row or disguise a name. */
 export function columnText({ text, copy }: GridColumn, row: ListRow, now: number): string {
@@ -181,16 +181,48 @@ const changedColumn: GridColumn = {
 export const withChangedColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
   columns.toSpliced(before.length, 0, changedColumn);
 
+/** Begins a label column's ID, title and name in a file, so that a key such as `name` is never another column. */
+const LABEL_PREFIX = 'label:';
+
+export const isLabelColumn = (id: string): boolean => id.startsWith(LABEL_PREFIX);
+
+export const labelTitle = (key: string): string => cellText(LABEL_PREFIX + key);
+
+/** The column of one label. A missing label is `<none>`, which no valid value can be, and sorts last. */
+export function labelColumn(key: string): GridColumn & { readonly compare: CompareRows } {
+  const valueIn = ({ labels }: ListRow): string | undefined =>
+    labels.find(([name]) => name === key)?.[1];
+  const copy = (row: ListRow): string => valueIn(row) ?? '<none>';
+  return {
+    id: LABEL_PREFIX + key,
+    title: labelTitle(key),
+    exportName: LABEL_PREFIX + key,
+    copy,
+    text: (row) => cellText(copy(row)) || '""',
+    compare: (a, b) => {
+      const [one, two] = [valueIn(a), valueIn(b)];
+      if (one !== undefined && two !== undefined) return byTextAndNumbers(one, two);
+      return Number(one === undefined) - Number(two === undefined);
+    },
+  };
+}
+
+export const withLabelColumns = (
+  columns: readonly GridColumn[],
+  labels: readonly GridColumn[],
+): readonly GridColumn[] => columns.toSpliced(before.length, 0, ...labels);
+
 const commonColumns = [...allColumns(null), valueColumn, leaseColumn, foundInColumn, changedColumn];
 const searchedColumns = commonColumns.filter(({ isSearched }) => isSearched);
 
 /** The ascending order of the column with this ID, or of the resource's column at `cell`. */
 export function columnOrder(id: string, cell?: number): CompareRows {
   if (cell !== undefined) return cellColumn(id, cell).compare;
+  if (isLabelColumn(id)) return labelColumn(id.slice(LABEL_PREFIX.length)).compare;
 
   const column = commonColumns.find((each) => each.id === id);
   if (!column) return () => 0;
-  return column.compare ?? ((a, b) => byText(column.copy(a), column.copy(b)));
+  return column.compare ?? ((a, b) => byTextAndNumbers(column.copy(a), column.copy(b)));
 }
 
 /** What Filter searches. VALUE counts only while it is shown, or a match would give it away. */
@@ -215,12 +247,13 @@ const areEvents = (ids: readonly string[]): boolean => eventColumns.every((id) =
 /** Below this width, in pixels, a row has no room for READY beside STATUS. */
 const TWO_STATES_WIDTH = 400;
 
-/** The columns shown at any width: name, status, a search's or a change's field, and namespace or age. */
+/** The columns shown at any width: name, status, labels, a search's or a change's field, and namespace or age. */
 function essentialColumns(wanted: readonly string[], width: number): readonly string[] {
-  const asked = askedColumns.filter((id) => wanted.includes(id));
+  const labels = wanted.filter(isLabelColumn);
+  const asked = [...askedColumns.filter((id) => wanted.includes(id)), ...labels];
   if (areEvents(wanted)) return [...eventColumns, ...asked];
 
-  const hasField = asked.includes(foundInColumn.id) || asked.includes(changedColumn.id);
+  const hasField = asked.some((id) => id !== valueColumn.id);
   const isWanted = (id: string): boolean => wanted.includes(id);
   const known = states.filter(isWanted).slice(0, hasField || width < TWO_STATES_WIDTH ? 1 : 2);
   const status = known.length > 0 ? known : [wanted.find((id) => id.startsWith('='))];
@@ -243,17 +276,19 @@ export function wantedColumns(
 
   // The sample is of the list, whose rows have no changes.
   const filled = usual.filter(
-    (each) => each.id === 'name' || each === changedColumn || saying(each),
+    (each) =>
+      each.id === 'name' || each === changedColumn || isLabelColumn(each.id) || saying(each),
   );
   const all = filled.map(({ id }) => id);
   const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
   const own = filled.filter(({ cell }) => cell !== undefined);
   const defaults = own.filter(({ isWide }) => !isWide).map(({ id }) => id);
+  const asked = [...askedColumns, ...ids.filter(isLabelColumn)];
 
   // An Event's message needs all the room that is left.
   const order = areEvents(ids)
-    ? [...askedColumns, 'namespace', ...defaults]
-    : ['name', ...askedColumns, 'namespace', ...defaults, 'age', '=NODE', ...ids];
+    ? [...asked, 'namespace', ...defaults]
+    : ['name', ...asked, 'namespace', ...defaults, 'age', '=NODE', ...ids];
   return [...new Set(order)].filter((id) => ids.includes(id));
 }
 
@@ -303,7 +338,8 @@ export function layoutColumns(
   });
   const ids = shownIds(sized, wanted, choice, room);
   const shown = sized.filter(({ column }) => ids.has(column.id));
-  return spread(shown, room, !choice?.shown);
+  const isChosen = choice?.shown !== undefined || wanted.some(isLabelColumn);
+  return spread(shown, room, !isChosen);
 }
 
 function maxWidth({ id }: GridColumn, room: Room): number {
@@ -319,7 +355,7 @@ function shownIds(
   room: Room,
 ): ReadonlySet<string> {
   if (choice?.shown) {
-    const chosen = new Set([...choice.shown, ...askedColumns]);
+    const chosen = new Set([...choice.shown, ...askedColumns, ...wanted.filter(isLabelColumn)]);
     if (choice.isNamespaceAutomatic && wanted.includes('namespace')) chosen.add('namespace');
     return chosen;
   }

@@ -43,6 +43,38 @@ describe.skipIf(noBrowser)('the grid', () => {
     await expect.poll(() => copied()[1]?.split('\t')[1]).toBe('one\\ttwo');
   });
 
+  it('offers the ten commonest labels, and leaves the other columns automatic', async () => {
+    const rare = Array.from({ length: 30 }, (_, i) => [`rare-${i + 10}`, 'x'] as const);
+    const long = ['rare-39', 'a value that is longer than its key'] as const;
+    await show([
+      ...data.rows(0, 250).map((row) => ({ ...row, labels: [['tier', 'web'] as const] })),
+      data.row(250, { labels: [...rare.slice(0, -1), long] }),
+    ]);
+    const { page, host } = panel;
+    const labels = page.getByRole('menuitemcheckbox', { name: /^label:/ });
+    await panel.button('Columns').click();
+    expect(await labels.count()).toBe(10);
+    await labels.first().click();
+    await panel.button('label:tier').waitFor();
+    host.handlers.pickLabel = () => Promise.resolve('rare-39');
+    await page.getByRole('menuitem', { name: 'Find a label… 31 keys' }).click();
+    await expect
+      .poll(async () => (await panel.button('label:rare-39').boundingBox())?.width)
+      .toBeGreaterThan(180);
+    const kept = () => host.called('keepColumns').at(-1) as { choice: { shown?: string[] } | null };
+    expect(kept().choice).toEqual({ widths: [], labels: ['tier', 'rare-39'] });
+
+    await panel.button('Columns').click();
+    await page.getByRole('menuitemcheckbox', { name: 'AGE' }).click();
+    await expect.poll(() => kept().choice?.shown).toContain('name');
+    expect(kept().choice?.shown?.join()).not.toContain('label:');
+    await labels.last().click();
+    await panel.button('label:rare-39').waitFor({ state: 'detached' });
+    expect(await labels.last().getAttribute('aria-checked')).toBe('false');
+    await page.getByRole('menuitem', { name: 'Reset columns' }).click();
+    await panel.button('label:tier').waitFor({ state: 'detached' });
+  });
+
   it('copies all rows after Ctrl+A, even if text was selected before', async () => {
     await show(data.rows(0, 3));
     await cell('name').selectText();
@@ -230,6 +262,9 @@ describe.skipIf(noBrowser)('the grid', () => {
       'Filter by app=nginx',
       'Filter by tier=web',
       'Filter by pod-template-hash=5d59d67564',
+      'Add column label:app',
+      'Add column label:tier',
+      'Add column label:pod-template-hash',
     ]);
     await items.filter({ hasText: /^Copy as kubectl$/ }).click();
     await expect.poll(copied).toEqual([data.commands.kubectl]);

@@ -9,6 +9,7 @@ import { attempt, reportOtherConnection } from '../failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { listToCopy, type ListToCopy } from './listToCopy';
+import { shownLabels } from '../rows/labelColumns';
 import { lacksToken } from '../run/shownList';
 import { sourceText } from '../query/sourceChoices';
 import { clusterKey, handleOfRun, listsEveryKind, wholeEtcdCost, type Run } from '../run/run';
@@ -57,7 +58,7 @@ export class Outputs {
     if (!this.requireCommand(which, what)) return;
 
     const list = this.listFor(which);
-    const commands = await this.commandsOf(list, which !== 'apiPath');
+    const commands = await this.commandsOf(list, which !== 'apiPath', this.labelsFor(which));
     if (commands) this.copyOneOf(commands, which, what, list.difference);
   }
 
@@ -95,9 +96,18 @@ export class Outputs {
     return run ? listToCopy(run, state, which) : { query, follow: false, difference: '' };
   }
 
+  /** The keys for `-L`. Only the language server can quote them, and it writes commands for the open cluster. */
+  private labelsFor(which: keyof QueryCommands): readonly string[] {
+    const { state } = this.store;
+    const printsTable = which === 'kubectl' || which === 'etcdList';
+    const isOpen = state.run?.cluster === clusterKey(state.status);
+    return printsTable && isOpen ? shownLabels(state) : [];
+  }
+
   private async commandsOf(
     { query, follow }: ListToCopy,
     namesSource: boolean,
+    labelColumns: readonly string[] = [],
   ): Promise<QueryCommands | undefined> {
     const { run } = this.store.state;
     if (run && lacksToken(run)) {
@@ -106,6 +116,10 @@ export class Outputs {
     }
 
     if (!run) return this.askForCommands(query, namesSource);
+
+    if (labelColumns.length > 0) {
+      return this.askForCommands({ ...query, follow, labelColumns }, namesSource);
+    }
 
     // The run's commands are those of its last list, which may have another extent.
     const isOutdated = query !== run.query || follow !== run.follow;

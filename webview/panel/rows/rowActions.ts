@@ -4,10 +4,11 @@ import type { PanelRequests } from '#protocol/messages/panel';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { ColumnChoice } from '#protocol/model';
 import type { RowView } from '#protocol/queries/panelList';
-import { reportOtherConnection, send } from '../failures';
+import { attempt, reportOtherConnection, send } from '../failures';
 import { handleOfRun, indexOfRow, revisionAt } from '../run/run';
 import type { Store } from '../store';
 import type { WatchedRow } from '../watch/watchState';
+import { choiceFor, columnsResource, NO_CHOICE } from './labelColumns';
 import { RowSummaries } from './rowSummaries';
 import type { Trail } from './trail';
 
@@ -97,8 +98,25 @@ export class RowActions {
     this.store.dispatch({ type: 'view', patch });
   }
 
-  /** Null restores the default columns. */
-  chooseColumns(resource: string, choice: ColumnChoice | null): void {
+  /** Adds or removes a label's column, and remembers that for the resource. */
+  showLabel(key: string, isShown: boolean): void {
+    const { state } = this.store;
+    const resource = columnsResource(state);
+    const choice = choiceFor(state.columnChoices, resource) ?? NO_CHOICE;
+    const others = choice.labels?.filter((each) => each !== key) ?? [];
+    this.store.dispatch({ type: 'dropPastedLabel', key });
+    this.chooseColumns(resource, { ...choice, labels: isShown ? [...others, key] : others });
+  }
+
+  /** Lets the user search the label keys of the rows for one to show. */
+  async pickLabel(counts: ReadonlyMap<string, number>): Promise<void> {
+    const key = await attempt(this.store, () => this.rpc.call('pickLabel', { keys: [...counts] }));
+    if (typeof key === 'string') this.showLabel(key, true);
+  }
+
+  chooseColumns(resource: string, chosen: ColumnChoice): void {
+    const isDefault = !chosen.shown && !chosen.labels?.length && chosen.widths.length === 0;
+    const choice = isDefault ? null : chosen;
     this.store.dispatch({ type: 'columnChoice', resource, choice });
     send(this.store, this.rpc, 'keepColumns', { resource, choice });
   }

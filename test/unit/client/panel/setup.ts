@@ -39,6 +39,7 @@ export function surroundings(server: FakeServer) {
     copy: vi.fn(() => Promise.resolve()),
     save: vi.fn(() => Promise.resolve(true)),
     saveQuery: vi.fn(() => Promise.resolve()),
+    pickLabel: vi.fn(() => Promise.resolve(null)),
     showLog: vi.fn(),
     openSetting: vi.fn(() => Promise.resolve()),
     openSection: vi.fn(() => Promise.resolve()),

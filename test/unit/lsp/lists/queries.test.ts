@@ -97,6 +97,18 @@ describe('commands', () => {
     });
   });
 
+  it('adds a quoted -L to the commands that print a table', async () => {
+    const withLabels = (extra: Partial<ListQuery>) =>
+      client.request('etcdList/commands', { ...query(extra), labelColumns: ['app', '$(a)'] });
+    const { kubectl, etcdList, ...others } = await withLabels({ limit: '5' });
+    expect([kubectl, etcdList]).toEqual([
+      "kubectl get pods -A -L 'app,$(a)'",
+      "etcd-list get pods -A --limit=5 -L 'app,$(a)'",
+    ]);
+    const raw = await withLabels({ resourceVersion: '0' });
+    expect(JSON.stringify([others, raw.kubectl])).not.toContain('-L');
+  });
+
   describe('for a query file', () => {
     async function readBack(asked: ListQuery, follow = false) {
       const { queryFile } = await client.request('etcdList/commands', { ...asked, follow });

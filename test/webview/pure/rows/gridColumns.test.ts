@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { defaultQuery } from '#protocol/model';
 import type { Run } from '../../../../webview/panel/run/run';
+import { initialState } from '../../../../webview/panel/state';
 import { GridColumns } from '../../../../webview/panel/views/rows/gridColumns';
 
 it.each([
@@ -15,11 +16,16 @@ it.each([
       observe(): void {}
     },
   );
-  const grid = new GridColumns({} as never, { clientWidth: 0 } as HTMLElement, () => {});
+  const grid = new GridColumns(
+    {} as never,
+    { clientWidth: 0 } as HTMLElement,
+    () => {},
+    () => [],
+  );
   const run: Partial<Run> = {
     query: { ...defaultQuery, resource },
     columns: { resource, headers: [] },
   };
-  grid.update(run as Run, {});
+  grid.update({ ...initialState(), run: run as Run });
   expect(grid.entries().some((entry) => entry?.text === 'LEASE')).toBe(isOffered);
 });

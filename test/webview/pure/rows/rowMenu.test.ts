@@ -1,11 +1,12 @@
 import { expect, it, vi } from 'vitest';
 import { defaultQuery, type ListColumns, type ListRow } from '#protocol/model';
 import type { Controller } from '../../../../webview/panel/controller';
+import { initialState } from '../../../../webview/panel/state';
 import { rowMenuEntries } from '../../../../webview/panel/views/rows/rowMenu';
 import * as data from '../../support/data';
 
 function menuOf(row: ListRow, columns: ListColumns, status = data.connected()): string[] {
-  const state = { status, run: { columns, query: defaultQuery } };
+  const state = { ...initialState(), status, run: { columns, query: defaultQuery } };
   const controller: unknown = { store: { state } };
   const entries = rowMenuEntries([row], controller as Controller, () => undefined);
   return entries.map((entry) => entry?.text ?? '');
@@ -37,7 +38,11 @@ it('offers a kubectl command for each decoded object', () => {
   const columns = { resource: 'pods', headers: [] };
   expect(menuOf(data.row(0), columns)).toContain('Copy as kubectl');
   expect(menuOf(data.row(0, { created: '' }), columns)).not.toContain('Copy as kubectl');
-  const state = { status: data.connected(), run: { query: defaultQuery, served: true } };
+  const state = {
+    ...initialState(),
+    status: data.connected(),
+    run: { query: defaultQuery, served: true },
+  };
   const copyCommandOf = vi.fn();
   const controller: unknown = { store: { state }, outputs: { copyCommandOf } };
   const entries = rowMenuEntries([data.row(0)], controller as Controller, () => undefined);
@@ -89,9 +94,33 @@ it.each([
   ['no label while the list runs', 'running', '', []],
 ])('offers to filter by %s', (_, phase, labelSelector, last) => {
   const run = { phase, query: { ...defaultQuery, labelSelector } };
-  const controller: unknown = { store: { state: { status: data.connected(), run } } };
+  const controller: unknown = {
+    store: { state: { ...initialState(), status: data.connected(), run } },
+  };
   const row = data.row(1, { labels: [['app', 'web']] });
   const entries = rowMenuEntries([row], controller as Controller, () => undefined);
   const texts = entries.map((entry) => entry?.text ?? '');
-  expect(texts.slice(texts.indexOf('Copy as kubectl --raw') + 1)).toEqual(last);
+  expect(texts.slice(texts.indexOf('Copy as kubectl --raw') + 1, -2)).toEqual(last);
+});
+
+it("offers to add or remove the column of each of the row's labels", () => {
+  const run = { query: defaultQuery, columns: { resource: 'pods', headers: [] } };
+  const columnChoices = { pods: { widths: [], labels: ['app'] } };
+  const showLabel = vi.fn();
+  const controller: unknown = {
+    store: { state: { ...initialState(), run, columnChoices } },
+    rows: { showLabel },
+  };
+  const row = data.row(0, { labels: Object.entries({ app: 'web', tier: '' }) });
+  const entries = rowMenuEntries([row], controller as Controller, () => undefined).slice(-2);
+  expect(entries.map((entry) => entry?.text)).toEqual([
+    'Remove column label:app',
+    'Add column label:tier',
+  ]);
+  for (const entry of entries) entry?.act();
+  expect(showLabel.mock.calls).toEqual([
+    ['app', false],
+    ['tier', true],
+  ]);
+  expect(menuOf(data.row(0, { labels: [] }), run.columns).at(-1)).toBe('Copy as kubectl --raw');
 });

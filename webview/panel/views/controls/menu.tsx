@@ -14,14 +14,20 @@ interface MenuProps {
   readonly warning?: string | undefined;
   /** Called only while the menu is open. */
   readonly entries: () => readonly MenuEntry[];
+  readonly onOpen?: () => void;
 }
 
 export function Menu({ text, label, side, icon, warning, entries, ...props }: MenuProps): VNode {
-  const [first, open] = useState<number>();
+  const [first, setFirst] = useState<number>();
   const button = useRef<HTMLButtonElement>(null);
+  const open = (item: number): void => {
+    props.onOpen?.();
+    setFirst(item);
+  };
+
   const close = (): void => {
     button.current?.focus();
-    open(undefined);
+    setFirst(undefined);
   };
 
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -34,7 +40,7 @@ export function Menu({ text, label, side, icon, warning, entries, ...props }: Me
   return (
     <div
       class={`menu ${props.class ?? ''}`}
-      onFocusOut={(event) => hasLeft(event) && open(undefined)}
+      onFocusOut={(event) => hasLeft(event) && setFirst(undefined)}
     >
       <button
         ref={button}

@@ -99,7 +99,8 @@ const itemsOf = (list: HTMLElement): HTMLElement[] => [
 function keepInView(list: HTMLElement, at: MenuListProps['at']): void {
   const { clientWidth, clientHeight } = document.documentElement;
   Object.assign(list.style, { translate: '' }, at && { left: `${at.x}px`, top: `${at.y}px` });
-  const { left, right, bottom, height } = list.getBoundingClientRect();
+  const { left, right, top, bottom, height } = list.getBoundingClientRect();
+  list.style.setProperty('--room-below', `${clientHeight - top - edgePx}px`);
   const over = right + edgePx - clientWidth;
   if (over > 0 || left < edgePx) {
     list.style.translate = `${Math.max(Math.min(0, -over), edgePx - left)}px`;

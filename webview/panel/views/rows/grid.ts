@@ -77,7 +77,12 @@ export class Grid {
       this.head.element,
       this.body,
     );
-    this.columns = new GridColumns(controller, this.element, () => this.takeColumns());
+    this.columns = new GridColumns(
+      controller,
+      this.element,
+      () => this.takeColumns(),
+      () => this.model.rows,
+    );
     this.keys = this.createKeys();
     this.look = { columns: [], isSelected: this.keys.selection.has, isWatching: false };
   }
@@ -119,9 +124,10 @@ export class Grid {
     return { rows: this.model.shown(), columns: this.columns.exported() };
   }
 
-  update({ run, view, watch, tab, columnChoices }: PanelState): void {
+  update(state: PanelState): void {
+    const { run, view, watch, tab } = state;
     if (run && tab === 'rows') this.rows ??= this.createRows();
-    this.columns.update(run, columnChoices);
+    this.columns.update(state);
     const isOtherView = this.takeView(view);
     if (run === this.run && watch === this.watch && !isOtherView) return;
 

@@ -1,14 +1,17 @@
-/** Which columns the grid has, how wide they are, and the menu that chooses them. */
+/** Which columns the grid has, how wide they are, and the menu entries that choose them. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import type { ColumnChoice, ListColumns, ListRow } from '#protocol/model';
 import {
   allColumns,
   askedColumns,
   columnText,
+  isLabelColumn,
+  labelColumn,
   layoutColumns,
   wantedColumns,
   withChangedColumn,
   withFoundInColumn,
+  withLabelColumns,
   withLeaseColumn,
   withoutSizeColumn,
   withValueColumn,
@@ -16,6 +19,7 @@ import {
   type GridColumn,
 } from '#protocol/rows/columns';
 import type { Controller } from '../../controller';
+import { choiceFor, NO_CHOICE, shownLabels } from '../../rows/labelColumns';
 import { listsEveryKind, type Run } from '../../run/run';
 import type { MenuEntry } from '../controls/menuList';
 import { TextWidth } from '../controls/textWidth';
@@ -33,14 +37,14 @@ const deletingPx = 64;
 
 const ONE_OBJECT = /^involvedObject\.kind=[^,]+,involvedObject\.name=/;
 
-const noChoice: ColumnChoice = { widths: [] };
-
 export class GridColumns {
   columns: readonly GridColumn[] = [];
   /** Values may be passwords, so this is never saved, and ends with the prefix or the connection. */
   showsValues = false;
   private readonly textWidth: TextWidth;
   private all: readonly GridColumn[] = allColumns(null);
+  private labelKeys: readonly string[] = [];
+  private labels: readonly GridColumn[] = [];
   private run: Run | null = null;
   private list: ListColumns | null = null;
   private sample: readonly ListRow[] = [];
@@ -60,20 +64,23 @@ export class GridColumns {
     private readonly controller: Controller,
     private readonly grid: HTMLElement,
     private readonly changed: () => void,
+    private readonly allRows: () => readonly ListRow[],
   ) {
     this.textWidth = new TextWidth(grid);
     new ResizeObserver(() => this.layOut()).observe(grid);
   }
 
-  update(run: Run | null, choices: PanelState['columnChoices']): void {
+  update(state: PanelState): void {
+    const { run, columnChoices: choices } = state;
     const isAsked = run?.query !== this.run?.query;
     if (isAsked) this.watched = [];
     const sample = this.watched.length > 0 ? this.watched : sampleOf(run);
     const isGrown = sample.length !== this.sample.length || sample[0] !== this.sample[0];
     const isOther = this.takeList(run);
-    if (!isOther && !isAsked && !isGrown && choices === this.choices) return;
-
     this.run = run;
+    const hasOtherLabels = this.takeLabels(shownLabels(state, this.resource));
+    if (!isOther && !isAsked && !isGrown && !hasOtherLabels && choices === this.choices) return;
+
     this.sample = sample;
     this.choices = choices;
     this.needs.clear();
@@ -85,16 +92,20 @@ export class GridColumns {
     const rows = changed.slice(0, sampleSize);
     if (this.sample.length === 0) this.sample = this.watched = rows;
     this.hasChanges ||= changed.some(({ changes }) => changes !== undefined);
-    for (const column of withChangedColumn(this.all)) {
-      const need = this.cellsWidth(column, rows) + paddingPx;
-      this.needs.set(column.id, Math.max(this.needOf(column), need));
-    }
-
+    this.widen(withChangedColumn(this.all), rows);
     this.fitNames(changed);
   }
 
-  /** Widens NAME for further rows of the list. */
+  private widen(columns: readonly GridColumn[], rows: readonly ListRow[]): void {
+    for (const column of columns) {
+      const need = this.cellsWidth(column, rows) + paddingPx;
+      this.needs.set(column.id, Math.max(this.needOf(column), need));
+    }
+  }
+
+  /** Widens NAME and the label columns for further rows of the list. */
   fitNames(rows: readonly ListRow[]): void {
+    this.widen(this.labels, rows);
     const badge = rows.some((row) => row.isBeingDeleted) ? deletingPx : 0;
     const width = this.textWidth.of(rows.map(({ name }) => name)) + badge + paddingPx;
     this.nameWidth = Math.max(this.nameWidth, width);
@@ -127,6 +138,15 @@ export class GridColumns {
     return true;
   }
 
+  /** True if the label columns have changed. */
+  private takeLabels(keys: readonly string[]): boolean {
+    if (JSON.stringify(keys) === JSON.stringify(this.labelKeys)) return false;
+
+    this.labelKeys = keys;
+    this.labels = keys.map(labelColumn);
+    return true;
+  }
+
   toggleValues(): void {
     this.showsValues = !this.showsValues;
     this.layOut();
@@ -134,7 +154,7 @@ export class GridColumns {
 
   /** Null for the width that the texts need. */
   resize({ id }: GridColumn, width: number | null, isDone: boolean): void {
-    const before = this.choice ?? noChoice;
+    const before = this.choice ?? NO_CHOICE;
     const others = before.widths.filter((each) => each.id !== id);
     const widths = width === null ? others : [...others, { id, width }];
     this.dragged = isDone ? undefined : { ...before, widths };
@@ -147,26 +167,27 @@ export class GridColumns {
   }
 
   private get choice(): ColumnChoice | undefined {
-    const { choices, resource } = this;
-    return this.dragged ?? (Object.hasOwn(choices, resource) ? choices[resource] : undefined);
+    return this.dragged ?? choiceFor(this.choices, this.resource);
   }
 
   /** Shown at once: the menu that is open shows what was chosen. */
   private choose(choice: ColumnChoice): void {
     const { resource } = this;
-    const isNone = choice.shown === undefined && choice.widths.length === 0;
-    this.controller.rows.chooseColumns(resource, isNone ? null : choice);
+    this.controller.rows.chooseColumns(resource, choice);
     this.choices = { ...this.choices, [resource]: choice };
     this.layOut();
   }
 
+  reset(): void {
+    this.controller.store.dispatch({ type: 'pastedLabels', keys: [] });
+    this.choose(NO_CHOICE);
+  }
+
   entries(): readonly MenuEntry[] {
-    const shown = this.columns.map(({ id }) => id).filter((id) => !askedColumns.includes(id));
-    const reset: MenuEntry = {
-      text: 'Reset columns',
-      act: () => this.choose(noChoice),
-    };
-    const items = this.all.map(({ id, title }): MenuEntry => {
+    const shown = this.columns
+      .map(({ id }) => id)
+      .filter((id) => !askedColumns.includes(id) && !isLabelColumn(id));
+    return this.all.map(({ id, title }): MenuEntry => {
       const isShown = shown.includes(id);
       const others = shown.filter((each) => each !== id);
       return {
@@ -184,7 +205,6 @@ export class GridColumns {
         },
       };
     });
-    return [...items, null, reset];
   }
 
   /** Export is also offered on another tab, where the grid has no width. */
@@ -199,7 +219,8 @@ export class GridColumns {
 
   private layoutAt(width: number): ColumnsLayout {
     const { sample, run, choice } = this;
-    const watched = this.hasChanges ? withChangedColumn(this.all) : this.all;
+    const labelled = withLabelColumns(this.all, this.labels);
+    const watched = this.hasChanges ? withChangedColumn(labelled) : labelled;
     const listed = run?.query.contains ? withFoundInColumn(watched) : watched;
     const all = this.showsValues ? withValueColumn(listed) : listed;
     const wanted = wantedColumns(all, sample, (run?.query.namespace ?? '') !== '');
@@ -235,7 +256,10 @@ export class GridColumns {
 
   private measure(column: GridColumn): number {
     const head = this.textWidth.of([column.title], true) + arrowPx;
-    return Math.max(head, this.cellsWidth(column, this.sample)) + paddingPx;
+
+    // The rows of the sample may all lack a label.
+    const rows = isLabelColumn(column.id) ? this.allRows() : this.sample;
+    return Math.max(head, this.cellsWidth(column, rows)) + paddingPx;
   }
 
   private cellsWidth(column: GridColumn, rows: readonly ListRow[]): number {

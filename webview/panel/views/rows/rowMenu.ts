@@ -3,10 +3,11 @@ import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/messages/links';
 import type { ListColumns, ListQuery, ListRow } from '#protocol/model';
-import { isPlainValue } from '#protocol/rows/columns';
+import { isPlainValue, labelTitle } from '#protocol/rows/columns';
 import type { Controller } from '../../controller';
 import { hasCommand } from '../../export/outputs';
 import { emptyQuery, lacks } from '../../query/query';
+import { shownLabels } from '../../rows/labelColumns';
 import { isRunning } from '../../run/run';
 import type { MenuEntry } from '../controls/menuList';
 
@@ -49,6 +50,7 @@ export function rowMenuEntries(
     ...copies,
     ...commandsFor(row, controller),
     ...filtersFor(row, controller),
+    ...labelColumnsFor(row, controller),
   ];
 }
 
@@ -134,6 +136,15 @@ function filtersFor({ labels }: ListRow, controller: Controller): readonly MenuE
       text: `Filter by ${cellText(term)}`,
       act: () => controller.rows.filterByLabel(term),
     }));
+  return items.length === 0 ? [] : [null, ...items];
+}
+
+function labelColumnsFor({ labels }: ListRow, { store, rows }: Controller): readonly MenuEntry[] {
+  const shown = shownLabels(store.state);
+  const items = labels.slice(0, MAX_LABELS).map(([key]) => ({
+    text: `${shown.includes(key) ? 'Remove' : 'Add'} column ${labelTitle(key)}`,
+    act: () => rows.showLabel(key, !shown.includes(key)),
+  }));
   return items.length === 0 ? [] : [null, ...items];
 }
 
