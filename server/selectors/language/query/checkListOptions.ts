@@ -77,6 +77,7 @@ function checkNamespace(namespace: string): OptionProblem[] {
 /** Names what a document left in a namespace's name. */
 function adviseNamespace(namespace: string): string | undefined {
   if (startsWithCurlyQuote(namespace)) return 'remove the curly quotes.';
+
   return /^[<{[].*[>}\]]$/.test(namespace)
     ? 'it is a placeholder, so fill in the name.'
     : undefined;
