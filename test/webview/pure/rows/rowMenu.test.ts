@@ -14,7 +14,7 @@ function menuOf(row: ListRow, columns: ListColumns, status = data.connected()): 
 
 function linksOf(row: ListRow, columns: ListColumns): string {
   return menuOf(row, columns)
-    .flatMap((text) => /^Show (?!history|manifests)(.+)/.exec(text)?.[1] ?? [])
+    .flatMap((text) => /^Show (?!history|manifests|what fills)(.+)/.exec(text)?.[1] ?? [])
     .join(' ');
 }
 
