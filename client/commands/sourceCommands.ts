@@ -163,8 +163,9 @@ export class SourceCommands {
         value: (status.state === 'connected' && status.defaultNamespace) || '',
       }));
     const namespace = typed?.trim();
-    if (namespace)
-      await this.services.usage.show({ ...source, scope: { resource: '', namespace } });
+    if (!namespace) return;
+
+    await this.services.usage.show({ ...source, scope: { resource: '', namespace } });
   }
 
   /** The source for a page: that of the row, the open one, or else the one that the user picks. */
