@@ -35,6 +35,12 @@ function rules(): Rule[] {
 }
 
 describe('the grammar', () => {
+  it('embeds a reference, so that VS Code also suggests in a quoted one', () => {
+    expect(asset('etcdlist.tmLanguage.json')).toMatchObject({
+      repository: { reference: { name: 'meta.embedded.line.etcdlist' } },
+    });
+  });
+
   it('includes only defined rules, and ends every scope name with .etcdlist', () => {
     for (const { include, name, captures, beginCaptures } of rules()) {
       if (include !== undefined) expect(grammar.repository).toHaveProperty([include.slice(1)]);
@@ -115,6 +121,9 @@ describe('the language configuration', () => {
     expect(configuration.comments.lineComment).toBe('#');
     const word = new RegExp(configuration.wordPattern, 'g');
     expect("-l 'app.io-x=ng_1,tier'".match(word)).toEqual(['-l', 'app.io-x', 'ng_1', 'tier']);
+
+    // VS Code suggests only at the end of a word, so a query's name must be one.
+    expect('{{fi.continue}} a.continue'.match(word)).toEqual(['fi', '.continue', 'a.continue']);
     const [rule] = configuration.onEnterRules;
     expect(new RegExp(rule?.beforeText ?? '(?!)').test('kubectl get pods \\')).toBe(true);
     expect(new RegExp(rule?.beforeText ?? '').test('kubectl get pods')).toBe(false);
