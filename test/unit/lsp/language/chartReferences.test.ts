@@ -93,14 +93,14 @@ describe("from a helper's label", () => {
   const [WEB, DB] = [call('"web"'), call('"db"')];
 
   /** Whether the template's selector is listed. It selects the last labels of `pods`, or a packed workload. */
-  function isListed(text: string, pods?: string): boolean {
+  function isListed(text: string, pods?: string, key = 'app'): boolean {
     const at = Math.max(0, text.indexOf('selector:'));
     const anchor = { start: at, end: at };
     const podsStart = new LineIndex(pods ?? '').positionAt(pods?.lastIndexOf('labels:') ?? 0);
     const path = join(chart, pods ? PODS : `charts/db.tgz-unpacked/${PODS}`);
     const selected = [{ ...DEPLOYMENT, path, start: podsStart }];
     const span = blockOf(text, anchor);
-    const selector = { anchor, span, selected, keys: ['app'], labels: '', owner: '', switches: '' };
+    const selector = { anchor, span, selected, keys: [key], labels: '', owner: '', switches: '' };
     const plain = { ...UNRENDERED, diagnostics: [] };
     const result: CheckedChart = {
       helperCalls: findHelperCalls([parseTemplate(HELPERS, helpers)]),
@@ -138,6 +138,10 @@ describe("from a helper's label", () => {
     ['has tpl in a string or a field', 'selector:\n  app: {{ .Values.tpl | default "a tpl" }}'],
   ])('skips a selector that %s', (_, text) => {
     expect(isListed(text)).toBe(false);
+  });
+
+  it('skips a selector that calls it, but lacks the key', () => {
+    expect(isListed(`selector:${WEB}`, undefined, 'tier')).toBe(false);
   });
 
   it('lists a selector only if the labels of its own objects come from the helper', () => {

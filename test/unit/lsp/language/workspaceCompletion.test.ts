@@ -824,6 +824,12 @@ describe("another selector's label", () => {
     expect((await completeAt(text, { files: workloads })).labels).toContain(expected);
   });
 
+  it("is not offered from a second cursor in a namespace's name", async () => {
+    const peer = (name: string, cursor = ''): string =>
+      policy(`namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: def${cursor}}}`, name);
+    expect((await completeAt(`${peer('a')}---\n${peer('b', '|')}`)).labels).toEqual(['default']);
+  });
+
   it("is offered if it is typed whole, and is another object's namespace", async () => {
     const peer = policy('namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube|}}');
     const text = `${service(' {app: a}', 'name: b, namespace: kube')}---\n${peer}`;
