@@ -151,8 +151,10 @@ export function clusterNote(cluster: OpenCluster, uri: string): string | undefin
     return `${unread}. No other kinds were tried there, except Pods. ${ASK_AGAIN}`;
   }
 
-  if (isRefused || gaps.some(({ reason }) => reason === 'forbidden'))
+  if (isRefused || gaps.some(({ reason }) => reason === 'forbidden')) {
     return `${unread}. ${ASK_AGAIN}`;
+  }
+
   if (unread !== undefined) return unread;
   if (cluster.store.isReadingFor(uri)) return undefined;
 
