@@ -3,8 +3,7 @@ import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { cached } from '../cached';
 import type { ManifestCompletionContext } from '../manifest/editing/completion';
 import type { LabelSource } from '../manifest/editing/ownLabels';
-import { isSlip } from '../selectors/typos';
-import { similarTexts } from '../stored/similarLabels';
+import { isSlipOfAny } from '../stored/similarLabels';
 import { standardLabels } from './standardLabels';
 
 /**
@@ -35,7 +34,7 @@ export function mistypedLabelTest(
     const isMistyped = (word: string, real: readonly string[], isAtCursor: boolean): boolean => {
       if (real.includes(word)) return false;
       if (mayHaveCursor && isAtCursor && word === typed) return true;
-      return similarTexts(word, real).some((each) => isSlip(word, each));
+      return isSlipOfAny(word, real);
     };
 
     return [...asked.labels].some(

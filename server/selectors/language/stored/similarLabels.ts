@@ -171,8 +171,17 @@ function split(key: string): readonly [prefix: string, name: string] {
   return [key.slice(0, slash + 1), key.slice(slash + 1)];
 }
 
-/** The texts that are nearest to a word, the nearest first. */
-export function similarTexts(word: string, texts: readonly string[]): string[] {
+/** `isSlip` allows no more edits. */
+const MAX_SLIP_EDITS = 2;
+
+/** Whether a word looks like a typo of one of the texts. Fast enough for each keystroke. */
+export function isSlipOfAny(word: string, texts: readonly string[]): boolean {
+  const letters = new LetterCounts(word.toLowerCase());
+  const mayBeNear = (text: string): boolean => letters.least(text.toLowerCase()) <= MAX_SLIP_EDITS;
+  return texts.some((text) => mayBeNear(text) && isSlip(word, text));
+}
+
+function similarTexts(word: string, texts: readonly string[]): string[] {
   if (word === '' || word.length > MAX_KEY_LENGTH) return [];
   return nearest(word, preselect(word, texts), MAX_SIMILAR);
 }
