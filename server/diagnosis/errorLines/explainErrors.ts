@@ -109,7 +109,9 @@ export function explainPaste(text: string): ExplainedPaste {
   const measured = readMeasurements(all);
   const own = measured.filter(isOwnRequest);
   const errors = reasons.map(({ found, lines }) => {
-    const repeats = found.reason.id === 'revision-too-old' ? describeRepeats(allLines) : undefined;
+    const isClients410 =
+      found.reason.id === 'revision-too-old' && fittedReason(found).fault === 'client';
+    const repeats = isClients410 ? describeRepeats(allLines) : undefined;
     const error = { ...describeError(found, lines, all), ...repeats };
     const isOwn = lines.every((line) => own.some((one) => one.text.includes(line)));
     return isOwn && ADVISES_CLIENT.includes(error.fault)

@@ -148,8 +148,7 @@ export function linkToSlowness(
 /** Links a load to a restart that followed it. */
 export function linkToRestart(demand: SenderDemand, input: CountedInput): Link | undefined {
   const admitted = admittedDuring(input.traffic, demand.episode, input);
-  const link = linkByTime(demand, commonWaitMs(demand, admitted));
-  return link ?? (isFlood(demand) ? 'guessed' : undefined);
+  return linkByTime(demand, commonWaitMs(demand, admitted));
 }
 
 function isFlood(demand: SenderDemand): boolean {

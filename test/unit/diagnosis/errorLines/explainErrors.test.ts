@@ -226,6 +226,12 @@ describe('errors of 410', () => {
     ).toEqual([false, true]);
   });
 
+  it("advise no client if they are the watch cache's own", () => {
+    expect(explained(3, () => `storage/cacher.go:/pods: ${expired(40)}`)).toContain(
+      'No client sent',
+    );
+  });
+
   it('are counted beyond the lines that a reason keeps', () => {
     expect(explained(210, () => expired(40))).toContain('repeats 210 times');
   });
