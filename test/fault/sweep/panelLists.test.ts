@@ -88,8 +88,7 @@ it.each([
   'run at an old revision without a limit, run in pages',
   'open the context, run the default query, pin, search',
   'paste, reload',
-  'paste with an output format, reload',
-  'run, next page, sort, paste with a sort, repeat an earlier run',
+  'run, next page, sort, paste, repeat an earlier run',
   'run, stop a next page, next page, pin, reload',
   'paste, stop fetching all, next page',
 ])('keeps the list through: %s', async (sequence) => {

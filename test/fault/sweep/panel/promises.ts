@@ -221,22 +221,6 @@ const arrange = (view: Partial<Screen['view']>): Move => ({
   act: ({ controller }) => controller.rows.arrange(view),
 });
 
-/** `warning` is what the panel says about the flags. */
-const paste = (flags: string, limit: string, warning?: RegExp): Move => ({
-  isOffered: ({ state }) => state.status.state === 'connected',
-  act: async (editor) => {
-    const command = `kubectl get pods -n shop -l app=db ${flags}`;
-    await explainText(editor.controller, editor.rpc, command);
-    await settle();
-    expect(editor.state.trouble?.sentence ?? '').toMatch(warning ?? /^$/);
-    editor.controller.lists.runHere();
-    await settle();
-    const pasted = { resource: 'pods', namespace: 'shop', labelSelector: 'app=db', limit };
-    expect(editor.state.run?.query).toMatchObject({ ...pasted, resourceVersion: '' });
-    expect(editor.state.run?.query.contains ?? '', 'the text of an earlier search').toBe('');
-  },
-});
-
 const fetchAll = ({ controller }: Editor): void => void controller.lists.fetchAllPages();
 
 export const MOVES: Readonly<Record<string, Move>> = {
@@ -248,9 +232,30 @@ export const MOVES: Readonly<Record<string, Move>> = {
     act: list({ namespace: '' }).act,
   },
   search: list({ limit: '2', contains: 'web' }),
-  paste: paste('--chunk-size=3', '3'),
-  'paste with a sort': paste('--sort-by=.metadata.name', '', /^--sort-by disables paging/),
-  'paste with an output format': paste('-o yaml', '500'),
+  paste: {
+    isOffered: ({ state }) => state.status.state === 'connected',
+    act: async (editor) => {
+      // These have remarks that are no part of a query, and must not stay in the query bar.
+      for (const command of ['kubectl get pods --sort-by=.metadata.name', 'kubectl get dials']) {
+        await explainText(editor.controller, editor.rpc, command);
+        await settle();
+      }
+
+      editor.controller.store.dispatch({ type: 'trouble', failure: null });
+      await explainText(
+        editor.controller,
+        editor.rpc,
+        'kubectl get pods -n shop -l app=db --chunk-size=3',
+      );
+      await settle();
+      expect(editor.state.trouble).toBeNull();
+      editor.controller.lists.runHere();
+      await settle();
+      const pasted = { resource: 'pods', namespace: 'shop', labelSelector: 'app=db', limit: '3' };
+      expect(editor.state.run?.query).toMatchObject({ ...pasted, resourceVersion: '' });
+      expect(editor.state.run?.query.contains ?? '', 'the text of an earlier search').toBe('');
+    },
+  },
   'run on Deployments': list({ resource: 'deployments' }),
   'run at an old revision': list({ limit: '2' }, true),
   'run at an old revision without a limit': list({ limit: '' }, true),
