@@ -167,7 +167,7 @@ it('says in one sentence that every list in a misspelled namespace was refused',
   const { code, output } = await lintAsTenant(['-n', 'shpo']);
   expect(code).toBe(1);
   expect(output.trim().split('\n')).toEqual([
-    expect.stringContaining(`nothing could be read from prod in shpo, since ${REFUSED}`),
+    expect.stringContaining(`nothing could be read in namespace shpo of prod, since ${REFUSED}`),
   ]);
 });
 

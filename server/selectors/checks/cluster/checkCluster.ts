@@ -65,12 +65,13 @@ function isUnreadable({ objects, unread }: StoredObjects): boolean {
 }
 
 function unreadableLines({ cluster, unread, refusedNamespaces }: StoredObjects): string[] {
-  const nothing = `nothing could be read from ${cellText(cluster)}`;
   const isExplained = ({ namespace }: Unread): boolean =>
     namespace === ALL || refusedNamespaces.includes(namespace);
   if (refusedNamespaces.length > 0 && unread.every(isExplained)) {
-    return [`${nothing} in ${cellText(firstOf(refusedNamespaces))}, since ${ALL_REFUSED}`];
+    const place = cellText(`namespace ${firstOf(refusedNamespaces)} of ${cluster}`);
+    return [`nothing could be read in ${place}, since ${ALL_REFUSED}`];
   }
 
+  const nothing = `nothing could be read from ${cellText(cluster)}`;
   return [nothing, ...unreadLines(unread, refusedNamespaces)];
 }
