@@ -154,9 +154,7 @@ describe('a kind that cannot be read', () => {
   it('is named with --verbose, however many there are', async () => {
     const { usage } = await cluster(SMALL, answering(/\/(secrets|events|podtemplates|ledgers)\?/));
     expect((await usage()).text).not.toContain('ledgers.red');
-    expect((await usage('--verbose')).text).toMatch(
-      /ledgers\.red.*cannot be watched: gauges/,
-    );
+    expect((await usage('--verbose')).text).toMatch(/ledgers\.red.*cannot be watched: gauges/);
   });
 
   it('gives code 1 after the report if it fails, and its objects are not said to have no owner', async () => {
