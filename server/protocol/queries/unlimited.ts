@@ -1,4 +1,5 @@
 /** When to confirm a read of a whole list, and the text of the prompt. */
+import { isEveryKind } from '#common/text/keyPrefix';
 import { counted, mebibytes, roughBytes, thousands } from '#common/text/numbers';
 import type { ConnectionHandle } from '../messages/handle';
 import type { ListQuery, Measure } from '../model';
@@ -55,6 +56,11 @@ export function readsAll(query: ListQuery, measure: Measure): string {
 
   if (mostBytes !== undefined) {
     return `This reads all ${thousands(keys)} keys of ${query.resource} without a limit: up to ${roughBytes(mostBytes)}, which is etcd's size in use.`;
+  }
+
+  // This takes a request for each resource, so it is neither one reply nor one stream.
+  if (isEveryKind(query) && query.namespace !== '') {
+    return `This reads all ${thousands(keys)} objects${whereText(query)} without a limit: about ${roughBytes(bytes)}.`;
   }
 
   const all = `all ${thousands(keys)} ${query.resource}${whereText(query)}`;

@@ -9,6 +9,9 @@ const LARGE: Measure = { keys: '147', bytes: 47e6, budget: -1, streams: false };
 it.each<[Partial<ListQuery>, Partial<Measure>, string]>([
   [{ limit: '' }, { isSizeUnknown: true }, 'their size is unknown'],
   [{ limit: '' }, { mostBytes: 90e6 }, "up to 90 MB, which is etcd's size in use"],
+  [{ resource: '/registry/', namespace: 'a' }, {}, 'all 147 objects of namespace a without a'],
+  [{ resource: '/registry/', namespace: '' }, {}, 'in one reply'],
+  [{ namespace: 'a' }, {}, 'all 147 pods of namespace a in one reply'],
   [{ limit: '5', resourceVersion: '0' }, {}, 'ignores the limit'],
 ])('says why %j with %j is large', (asked, measured, why) => {
   expect(readsAll({ ...query, ...asked }, { ...LARGE, ...measured })).toContain(why);
