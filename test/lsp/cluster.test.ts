@@ -490,7 +490,7 @@ describe('asking once', () => {
   it('uses a new permission after Refresh, without a save', async () => {
     const failures = { ...tenant(), pods: 403 };
     const { client, hover, showsLenses, lenses } = await withService(failures);
-    await expect.poll(async () => (await lenses('api.yaml')).join()).toContain('No other');
+    await expect.poll(async () => (await lenses('api.yaml')).join()).toContain('got 403');
     await expect.poll(() => hover('api.yaml', 'tier')).toContain('Refresh');
     Object.assign(failures, { deployments: 0, services: 0, pods: 0 });
     await client.request('etcdList/probe', null);
