@@ -282,7 +282,7 @@ export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'namespace-has-content',
     fault: 'unknown',
-    line: /Some resources are remaining: ([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d/,
+    line: /Some resources are remaining: (?:[\w.-]{1,317} has \d{1,9} resource instances, |([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d)/,
     title: (name) => `a namespace that is being deleted still has ${name || 'objects'}`,
     meaning: 'It stays Terminating until all its objects are gone.',
     advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and names their finalizers.',
@@ -290,10 +290,10 @@ export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'namespace-has-finalizers',
     fault: 'unknown',
-    line: /namespace has finalizers remaining: ([\w./-]{1,317}) in \d/,
+    // Of several finalizers, the first may not be the cause, so only a single one is named.
+    line: /namespace has finalizers remaining: (?:[\w./-]{1,317} in \d{1,9} resource instances, |([\w./-]{1,317}) in \d)/,
     title: (name) =>
-      `objects in a Terminating namespace still have ${name ? `the finalizer ${name}` : 'a finalizer'}`,
-    details: [[/ resource instances, \S+ in \d/, 'and other finalizers']],
+      `objects in a Terminating namespace still have ${name ? `the finalizer ${name}` : 'finalizers'}`,
     meaning: 'The controller of a finalizer removes it once it has cleaned up after the object.',
     advice:
       'Check that controller and its log. "etcd-list get /registry/ -n NAMESPACE" lists the objects.',

@@ -1,11 +1,12 @@
 /** Says which objects of a list are being deleted and which finalizers they have, and whether their namespace is. */
 import { utf8 } from '#common/cluster/bytes';
 import { cellText, plainText } from '#common/text/escape';
-import { isEveryKind } from '#common/text/keyPrefix';
+import { isEveryKind, isKeyPrefix } from '#common/text/keyPrefix';
 import { thousands } from '#common/text/numbers';
 import { utcMoment } from '#common/text/utcTime';
 import type { Clock } from '#common/time/clock';
 import { isDenied, isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader } from '#engine/etcd/interfaces';
 import { DecodeError } from '#engine/kube/decode/errors';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { isBeingDeleted } from '#engine/kube/decode/object';
@@ -66,13 +67,16 @@ export class DeletedObjects {
     const markedAt = Date.parse(deletionTimestamp);
     const masked = maskedJson(object, key);
     const needsNamespace = namespace !== '' && this.request.namespace === '';
-    const path = withoutSecretData(needsNamespace ? `${namespace}/${name}` : name, object, key);
+    const path = needsNamespace ? `${namespace}/${name}` : name;
+
+    // Objects of several kinds often share a name.
+    const title = isKeyPrefix(this.request.resource) ? `${object.kind} ${path}` : path;
     const isPod = object.kind === 'Pod' && object.apiVersion === 'v1';
     const marked: MarkedObject = {
       // Damage may hide the finalizers of a Pod, so we must not say that it has none.
       ...(readDeletion(masked) ?? { finalizers: [] }),
       isOverdue: isPod && masked !== undefined,
-      name: path,
+      name: withoutSecretData(title, object, key),
       since: deletionStart(markedAt, masked),
       deadline: isPod ? markedAt : undefined,
     };
@@ -150,14 +154,16 @@ export class DeletedObjects {
       import('#engine/sources/history/compareStates'),
       import('#engine/sources/kubernetesRoots'),
     ]);
-    const { reader, root } = etcd;
+    const { root } = etcd;
+    const reader: Pick<EtcdReader, 'range'> = {
+      range: (range, options) =>
+        etcd.reader.range(range, { ...options, deadlineMs: NAMESPACE_READ_MS }),
+    };
     const { signal } = this.run;
     const { namespace } = this.request;
     const key = utf8(`${normalizeRoot(root)}namespaces/${namespace}`);
     try {
-      const [kv] = (
-        await reader.range({ key, revision }, { signal, deadlineMs: NAMESPACE_READ_MS })
-      ).kvs;
+      const [kv] = (await reader.range({ key, revision }, { signal })).kvs;
       if (kv) return withObject(kv, etcd, (object) => maskedJson(object, key));
 
       // Damage may have taken the Namespace, and an etcd for Events has none.

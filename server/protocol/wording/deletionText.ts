@@ -1,9 +1,9 @@
 /** Says what the objects that are being deleted have, which may keep them from going away. */
-import { cellText, plainText } from '#common/text/escape';
+import { cellText, plainText, truncate } from '#common/text/escape';
 import { thousands } from '#common/text/numbers';
-import { firstOf } from '#common/text/sentences';
 
 const MAX_COUNTED_FINALIZERS = 3;
+const MAX_NAMES_LENGTH = 1000;
 /** Kubernetes has five types of condition for a Namespace. */
 const MAX_CONDITIONS = 5;
 const SEE_CONDITIONS =
@@ -50,7 +50,9 @@ function describeOne({ finalizers, conditions, overduePods }: Deletions): string
   const sentences: string[] = [];
   if (overduePods > 0) sentences.push('It is past its grace period, and has no finalizer');
   if (names.length > 0) {
-    sentences.push(`It has the finalizer${names.length > 1 ? 's' : ''} ${firstOf(names)}`);
+    sentences.push(
+      `It has the finalizer${names.length > 1 ? 's' : ''} ${truncate(names.join(', '), MAX_NAMES_LENGTH)}`,
+    );
   }
 
   for (const condition of conditions.slice(0, MAX_CONDITIONS)) {
@@ -89,8 +91,10 @@ function describeOverdue(pods: number): string {
 function describeCondition(condition: Hold): string {
   const { name, objects, example = '' } = condition;
   const [type, namespace] = [plainText(name), plainText(example)];
-  if (objects === 1)
-    {return `The namespace ${namespace} has the condition ${type}${quote(condition)}`;}
+  if (objects === 1) {
+    return `The namespace ${namespace} has the condition ${type}${quote(condition)}`;
+  }
+
   return `${thousands(objects)} namespaces have the condition ${type}, such as ${namespace}${quote(condition)}`;
 }
 

@@ -52,7 +52,8 @@ function findReplaced({ newest, deletedEarlier }: Recovery['search']): EarlierSt
 
   const included = replaced.filter((each) => existsAt(each, revision));
   const names = cellText(listObjects(included, false, false));
-  const reason = `These manifests have the new ${names}, created again after a deletion. Revision ${revision} has the earlier content.`;
+  const verb = included.length === 1 ? 'was' : 'were';
+  const reason = `Here, ${names} ${verb} deleted and created again. Revision ${revision} has the earlier content.`;
   return { revision, reason };
 }
 
@@ -67,13 +68,17 @@ function namespaceLines({ search }: Recovery): string[] {
     oldestRevision > 1
       ? `, and deletions before the compaction at revision ${oldestRevision} cannot be seen`
       : '';
-  const replaced =
-    findReplaced(search)?.reason ??
-    'An object that was made again after the accident has new content, and the old one may need an older backup.';
+  const replaced = findReplaced(search);
+  const doubt = 'has new content, and the old one may need an older backup.';
+  const sentences = [`The namespace is not deleted here${unseen}.`];
+  if (replaced) sentences.push(replaced.reason);
+  else sentences.push(`An object that was made again after the accident ${doubt}`);
+  if (replaced && oldestRevision > 1) {
+    sentences.push(`An object that was made again before that compaction ${doubt}`);
+  }
+
   return [
-    ...wrapped(
-      `The namespace is not deleted here${unseen}. ${replaced} The newest objects were created at:`,
-    ),
+    ...wrapped(`${sentences.join(' ')} The newest objects were created at:`),
     ...newest.map(
       (each) => `  ${utcTime(each.createdAt)}: ${cellText(listObjects([each], true, false))}`,
     ),
@@ -91,7 +96,7 @@ export function heldLines({ search }: Recovery, options: AccountOptions): string
   const verb = held.length === 1 ? 'was' : 'were';
   const sentences = [
     `At revision ${latestRevision}, ${list(held)} ${verb} still being deleted`,
-    ...deletionSentences(tallyDeletions(held.map(({ deletion }) => deletion))),
+    ...deletionSentences(tallyDeletions(held.map((it) => ({ ...it.deletion, name: list([it]) })))),
   ];
 
   const has = (finalizer: string, { deletion }: HeldObject): boolean =>

@@ -57,7 +57,7 @@ describe.each([
   it.each([
     ['cm -n yard', 'main'],
     ['cm -A -o yaml', 'yard/main'],
-    ['/registry/ -n yard', 'main'],
+    ['/registry/ -n yard', 'ConfigMap main'],
   ])('get %s has one note on how many, since when and their finalizers', async (words, first) => {
     const run = await start([object('Namespace', 'yard'), ...MAPS]);
     const { code, stderr } = await run(`get ${words}`);
@@ -107,7 +107,7 @@ describe.each([
       object('PersistentVolumeClaim', 'data', marked('2020-01-03', 'kubernetes.io/pvc-protection')),
     ]);
     expect((await run('get /registry/ -n yard')).stderr).toContain(
-      'note: 2 objects are being deleted, the first (db-0) since 2020-01-02 03:04:05 UTC. Of these, 1 (data) has the finalizer kubernetes.io/pvc-protection and 1 Pod is past its grace period without a finalizer\n',
+      'note: 2 objects are being deleted, the first (Pod db-0) since 2020-01-02 03:04:05 UTC. Of these, 1 (PersistentVolumeClaim data) has the finalizer kubernetes.io/pvc-protection and 1 Pod is past its grace period without a finalizer\n',
     );
   });
 
@@ -301,11 +301,17 @@ it('explain names the finalizer in the condition of a Terminating namespace', as
   expect(stdout).toContain('namespace still have the finalizer a.example/guard.');
 });
 
-it('explain says that a condition has more finalizers than the one that it names', async () => {
-  const message =
-    'Some content in the namespace has finalizers remaining: a.example/guard in 1 resource instances, b.example/many in 300 resource instances';
-  const { stdout } = await runCommand(['explain', message]);
-  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('a.example/guard (and other finalizers)');
+it.each([
+  [
+    'Some content in the namespace has finalizers remaining: a.example/guard in 1 resource instances, b.example/many in 300 resource instances',
+    'namespace still have finalizers.',
+  ],
+  [
+    'Some resources are remaining: configmaps. has 1 resource instances, pods. has 300 resource instances',
+    'still has objects.',
+  ],
+])('explain does not single out the first of several: %s', async (message, text) => {
+  expect((await runCommand(['explain', message])).stdout).toContain(text);
 });
 
 it('explain finds each wrapped message of a Namespace in YAML', async () => {

@@ -584,6 +584,11 @@ describe('planForQuery', () => {
   );
   const getOf = (text: string, token = '') => planForQuery(chosen(text)[0]!.request!, token, plan);
 
+  it('tells each list that the times of its requests go to a file', () => {
+    const { request } = chosen('list pods')[0]!;
+    expect(planForQuery(request!, '', planOf('run x --metrics=m')).metricsFile).toBe('m');
+  });
+
   it.each([
     ['kubectl get pods -A', { limit: 500n, toEnd: true }],
     ['kubectl get pods -A --chunk-size=7', { limit: 7n, toEnd: true }],

@@ -53,7 +53,7 @@ describe('an object that is still being deleted', () => {
     }
 
     expect((await run('recover cm -n shop')).summary).toContain(
-      '1 (kept) has the finalizer orphan. Kubernetes is already deleting the objects owned by configmap/fore. When the deletion of configmap/back ends, Kubernetes also deletes',
+      '1 (configmap/kept) has the finalizer orphan. Kubernetes is already deleting the objects owned by configmap/fore. When the deletion of configmap/back ends, Kubernetes also deletes',
     );
   });
 

@@ -30,6 +30,13 @@ it('has no note on the namespace if etcd denies the read, or the source cannot r
   expect(await describeEmptyList('/registry/', {})).toEqual([]);
 });
 
+it('gives etcd five seconds for each read about the Namespace', async () => {
+  const range = vi.fn((_range: object, _options: object) => Promise.resolve({ kvs: [] }));
+  await describeEmptyList('/registry/', { etcd: { root: '/registry', reader: { range } } });
+  const options = range.mock.calls.map(([, each]) => each);
+  expect(options).toMatchObject(Array(3).fill({ deadlineMs: 5000 }));
+});
+
 it('ends with the error if the user cancels the read of the Namespace', async () => {
   await expect(describeEmptyList('/registry/', failing, AbortSignal.abort())).rejects.toBe(timeout);
 });

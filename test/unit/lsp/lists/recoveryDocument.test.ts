@@ -86,7 +86,7 @@ it('names the revision that has the original of a Secret that was created again'
   await remove(keyOf('ConfigMap', 'gone'));
 
   const { earlier, text } = await recover({ namespace: 'shop' });
-  const reason = `These manifests have the new secret/login, created again after a deletion. Revision ${revision} has the earlier content.`;
+  const reason = `Here, secret/login was deleted and created again. Revision ${revision} has the earlier content.`;
   expect(earlier).toEqual({ revision, reason });
   expect(text.replaceAll('\n# ', ' ')).toContain(`is not deleted here. ${reason} The newest`);
   const original = await recover({ namespace: 'shop', revision }, { showSecrets: true });
@@ -98,6 +98,18 @@ it('names the revision that has the original of a Secret that was created again'
   put('PersistentVolumeClaim', 'data');
   const key = toHex(utf8(keyOf('PersistentVolumeClaim', 'data')));
   expect((await recover({ key, revision: Number(etcd.store.revision) })).earlier).toBeUndefined();
+});
+
+it('still warns of older replacements after a compaction, beside one that it found', async () => {
+  const { etcd, put, remove, recover } = await start();
+  put('ConfigMap', 'a', { data: { state: 'old' } });
+  etcd.store.compact(etcd.store.revision);
+  await remove(keyOf('ConfigMap', 'a'));
+  put('ConfigMap', 'a', { data: { state: 'new' } });
+  const { text } = await recover({ namespace: 'shop' });
+  expect(text.replaceAll('\n# ', ' ')).toMatch(
+    /configmap\/a was deleted and created again\. .* before that compaction .* older backup/,
+  );
 });
 
 it('says once what else was deleted', async () => {
