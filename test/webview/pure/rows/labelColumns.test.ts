@@ -11,7 +11,8 @@ import {
   withLabelColumns,
 } from '#protocol/rows/columns';
 import { rowsToJson, toCsv } from '../../../../webview/panel/export/exporters';
-import { countLabelKeys } from '../../../../webview/panel/rows/labelColumns';
+import { countLabelKeys, shownLabels } from '../../../../webview/panel/rows/labelColumns';
+import { initialState } from '../../../../webview/panel/state';
 import * as data from '../../support/data';
 
 const rowWith = (labels: Record<string, string>): ListRow =>
@@ -40,6 +41,7 @@ describe("a label's column", () => {
   it('takes no CSS class and no line break from its key', () => {
     const odd = labelColumn('a age\nb');
     expect([columnClass(odd), odd.title]).toEqual(['cell own', 'label:a age\\nb']);
+    expect(allColumns(null).map(columnClass)).toContain('cell age');
   });
 
   const pods = allColumns({ resource: 'pods', headers: data.headers, wide: data.wide });
@@ -66,6 +68,10 @@ describe("a label's column", () => {
   it('makes the grid scroll instead of cutting the status', () => {
     expect(layoutAt(250).tracks).toBe('100px 100px 100px minmax(0, 1fr)');
   });
+});
+
+it('shows no label before the first list', () => {
+  expect(shownLabels(initialState())).toEqual([]);
 });
 
 it('counts the rows of each key, the commonest first and then by name', () => {
