@@ -99,7 +99,10 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await editorShows(code, 'as of revision 3');
       await code.page.keyboard.press('Control+End');
       await editorShows(code, 'name: lost');
-      for (let tabs = 0; tabs < 2; tabs++) await code.palette('View: Revert and Close Editor');
+      for (const tabsLeft of [1, 0]) {
+        await code.palette('View: Revert and Close Editor');
+        await expect.poll(() => code.page.locator('.tab.dirty').count()).toBe(tabsLeft);
+      }
     });
 
     it('has the command for the objects of a deleted CRD', async () => {
@@ -153,10 +156,6 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       const code = workbench();
       await etcd.writer.put(...configMap('only-copy'));
       await etcd.writer.delete(configMap('only-copy')[0]);
-      await code.page
-        .getByRole('tab', { name: /LIST Explorer/ })
-        .first()
-        .click();
       await rowMenu(code, /^staging/, 'Show deleted objects', treeRow(code, /^only-copy/));
       await etcd.writer.compact(await etcd.writer.put(...configMap('later')));
       await treeRow(code, /^Refresh/).click();
