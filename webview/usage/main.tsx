@@ -96,7 +96,7 @@ function Body({ report, send }: UsageProps): VNode {
       {unsized && (
         <p>
           <button onClick={() => send({ kind: 'measure', list: unsized })}>Measure Secrets</button>{' '}
-          This downloads their values.
+          This downloads their values. The shares above leave out Secrets.
         </p>
       )}
       {tables.slice(1).map((table) => (

@@ -236,7 +236,11 @@ describe.skipIf(noBrowser)('the usage page', () => {
     const rows = await page
       .locator('tbody tr:not([aria-level="3"])')
       .evaluateAll((all) =>
-        all.map((row) => [...row.children].map((cell) => cell.textContent).join('|')),
+        all.map((row) =>
+          [...row.children]
+            .map((cell) => (cell.querySelector('.link') ?? cell).textContent)
+            .join('|'),
+        ),
       );
     const lines = printUsage(printed)
       .split('\n')
