@@ -2,18 +2,20 @@
 import { thousands } from '#common/text/numbers';
 import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
 import { groupsOf } from '#diagnosis/questions/groups';
-import { informerKind } from './errorContext';
+import { CACHER, informerKind } from './errorContext';
 
 /** A program may log one error twice. */
 const MIN_REPEATS = 3;
 
-/** Says how often the commonest revision got 410, and what to do. Undefined unless one repeats. */
+/** Says how often the commonest revision of a client got 410, and what to do. Undefined unless one repeats. */
 export function describeRepeats(
   lines: readonly string[],
 ): Omit<ErrorAdvice, 'summary'> | undefined {
   const refusals = lines.flatMap((line) => {
     const revision = /too old resource version: (\d{1,20}) /.exec(line)?.[1];
-    return revision === undefined ? [] : { revision, kind: informerKind(line) };
+    return revision === undefined || CACHER.test(line)
+      ? []
+      : { revision, kind: informerKind(line) };
   });
 
   // After a restart of the server, the informers of many kinds are refused the same revision once.

@@ -35,12 +35,12 @@ const INFORMER_CAUSE = new RegExp(
 const REQUEST_CAUSE = /\b(?:Get|Put|Post|Patch|Delete) "https?:[^"]+": (.+)/;
 /** An error may quote an object as JSON or as Go prints it, and with it the data of a Secret. */
 const OBJECT = /(?:\{ ?"|\bmap\[).*/;
-/** The innermost error of a connection that etcd's client could not make. */
+/** The innermost error of a connection that etcd's client could not make, without Go's guess at an x509 error. */
 const BALANCER_CAUSE =
-  /latest balancer error: (?:.{0,99}?(?:last|latest) connection error: )?(?:connection error: desc = ")?([^"]+)/;
+  /latest balancer error: (?:.{0,99}?(?:last|latest) connection error: )?(?:connection error: desc = ")?(.+?)(?:"| \(possibly |$)/;
 const DISCOVERY = /\/(?:apis?|version)\?timeout=\d/;
 /** The watch cache logs as an informer does. */
-const CACHER = /\bcacher(?: \(|\.go)/;
+export const CACHER = /\bcacher(?: \(|\.go)/;
 const QUOTED_SELECTORS = /that match label selector "(.*?)", field selector "(.*?)": /;
 const REFUSED_OPTION =
   /(resourceVersionMatch|sendInitialEvents)(?=: Forbidden|: Unsupported| value)|invalid (resource version|timeout)/i;

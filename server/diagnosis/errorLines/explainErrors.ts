@@ -54,7 +54,8 @@ const SLOW_STEP_MS = 1000;
 /** The reasons of 401, and of a read's 403. */
 export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
 const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
-const ETCDCTL_GIVES_UP = /^(?:Error|\S+ is unhealthy: [\w ]+): context deadline exceeded$/;
+const ETCDCTL_GIVES_UP =
+  /^(?:Error: |\S+ is unhealthy: [\w ]+: |Failed to .+ \()context deadline exceeded\)?$/;
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
 
 const plainLine = (whole: string): string =>

@@ -28,7 +28,7 @@ export const CONNECTION_DETAILS: readonly Detail[] = [
 /** etcd's client reports a failed connection as `DeadlineExceeded` too, but adds the error of its balancer. */
 export const ETCD_CONNECTION_MEANINGS: readonly Detail[] = [
   [
-    /connection closed before server preface|server preface: (?:EOF|read tcp)/,
+    /connection closed before server preface|server preface: (?:EOF|.{0,120}?connection reset)/,
     'The server closed the connection before it answered. etcd does that if it expects TLS or a client certificate, and the client uses none.',
   ],
   [/latest balancer error: /, 'The client tried to connect until its timeout ended.'],

@@ -138,6 +138,7 @@ describe("a line of etcd's client", () => {
   const GIVES_UP = 'Error: context deadline exceeded';
   const NO_PREFACE = 'connection closed before server preface received';
   const NO_CERTIFICATE = 'error reading server preface: remote error: tls: certificate required';
+  const NO_READ = 'error reading server preface: read tcp 10.0.0.2:40000->10.0.0.1:2379';
   const UNKNOWN_CA = 'transport: authentication handshake failed: x509: unknown authority';
   const clientLine = (desc: string, code = 'DeadlineExceeded'): string =>
     JSON.stringify({
@@ -159,6 +160,9 @@ describe("a line of etcd's client", () => {
       UNKNOWN_CA,
       'tried to connect',
     ],
+    [`${UNKNOWN_CA} (possibly because of "crypto/rsa: error")`, UNKNOWN_CA, 'tried to connect'],
+    [`${NO_READ}: connection reset by peer`, `${NO_READ}: connection reset by peer`, 'expects TLS'],
+    [`${NO_READ}: i/o timeout`, `${NO_READ}: i/o timeout`, 'tried to connect'],
     [
       'all SubConns are in TransientFailure',
       'all SubConns are in TransientFailure',
@@ -183,6 +187,7 @@ describe("a line of etcd's client", () => {
 
   it.each([
     [['10.0.0.1:2379 is unhealthy: failed to commit proposal: context deadline exceeded'], []],
+    [['Failed to get the status of endpoint 10.0.0.1:2379 (context deadline exceeded)'], []],
     [[GIVES_UP, 'cannot sync carts: context deadline exceeded'], ['client-timeout']],
   ])("drops only etcdctl's own last words of %j", (lines, more) => {
     expect(reasons(balancerLine(NO_PREFACE), ...lines)).toEqual(['etcd-unreachable', ...more]);
@@ -227,9 +232,12 @@ describe('errors of 410', () => {
   });
 
   it("advise no client if they are the watch cache's own", () => {
-    expect(explained(3, () => `storage/cacher.go:/pods: ${expired(40)}`)).toContain(
-      'No client sent',
-    );
+    const own = Array<string>(5).fill(`storage/cacher.go:/pods: ${expired(7)}`);
+    const text = [...own, expired(40), expired(40), expired(40)].join('\n');
+    expect(explainPaste(text).errors.map(({ meaning }) => meaning)).toEqual([
+      expect.stringContaining('No client sent'),
+      expect.stringContaining('repeats 3 times for the same revision, 40.'),
+    ]);
   });
 
   it('are counted beyond the lines that a reason keeps', () => {
