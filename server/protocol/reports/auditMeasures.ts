@@ -2,7 +2,14 @@
 import { workText } from '#common/text/figures';
 import { thousands } from '#common/text/numbers';
 import { upperFirst } from '#common/text/sentences';
-import type { AuditCounts, AuditEpisode, AuditFinding, AuditProgram, AuditReport } from './audit';
+import type {
+  AuditCounts,
+  AuditEpisode,
+  AuditFinding,
+  AuditProgram,
+  AuditReport,
+  AuditRow,
+} from './audit';
 
 export type AuditMeasure = keyof AuditCounts;
 
@@ -42,21 +49,38 @@ export const callersOf = (finding: AuditFinding | undefined): string[] =>
     : [...new Set(finding.trace?.requests.map(({ caller }) => caller) ?? [finding.caller])];
 
 export const MAX_CARDS = 3;
+const LOAD_KINDS: readonly AuditFinding['kind'][] = ['apiServerLoad', 'etcdLoad', 'unfinished'];
 
 /**
  * The top findings, which get a card at first. One that another program caused is left out unless it
  * leads: that program's card counts its requests.
  */
-export function chooseCards({ findings, episodes }: AuditReport): AuditFinding[] {
+export function chooseCards({ findings, programs }: AuditReport): AuditFinding[] {
   const cards = findings
     .filter(({ causedBy }, i) => i === 0 || causedBy === undefined)
     .slice(0, MAX_CARDS);
-  if (cards.some(({ isAboutLists }) => isAboutLists)) return cards;
+  const ofLists = findings.flatMap((finding) => {
+    const row = mainRow(finding, programs);
+    return row?.verb === 'list' ? { finding, load: row.load } : [];
+  });
+  if (ofLists.some(({ finding }) => cards.includes(finding))) return cards;
 
   // The log has no sizes, so a few busy writers outrank lists that may cost far more.
-  const habits = episodes.filter(({ kind }) => kind === 'habit').flatMap((each) => each.findings);
-  const heaviest = findings.find(({ isAboutLists }, i) => isAboutLists && habits.includes(i));
-  return heaviest === undefined ? cards : [...cards, heaviest];
+  const [heaviest] = ofLists
+    .filter(({ finding }) => finding.severity === 'warning')
+    .sort((a, b) => b.load - a.load);
+  return heaviest === undefined ? cards : [...cards, heaviest.finding];
+}
+
+/** The main requests of a finding about a client's load. Undefined for any other finding. */
+function mainRow(
+  { kind, caller, trace }: AuditFinding,
+  programs: readonly AuditProgram[],
+): AuditRow | undefined {
+  if (!LOAD_KINDS.includes(kind)) return undefined;
+
+  const rows = programs.find(({ name }) => name === caller)?.rows;
+  return rows?.find(({ request }) => request === trace?.requests[0]?.request);
 }
 
 const MAX_ENTRIES = 25;

@@ -197,6 +197,13 @@ describe('on a server that is slow throughout', () => {
   );
 });
 
+it('calls a rise in requests that only wait like everybody a guess', async () => {
+  const ms = uneven(300, 5);
+  const others = atRest(END, 20, (at) => (at >= INCIDENT.from && at < INCIDENT.to ? ms(at) : 4));
+  const report = await reportOn([...others, visitor({ request: PATCH, every: 1 / 35, ms })]);
+  expect(verdictOn(report)).toBe('error guessed');
+});
+
 it.each([
   [0.2, 'error guessed'],
   [2, ''],
@@ -248,15 +255,35 @@ describe('the cards beside three busy writers', () => {
     expect(cards.map(({ severity }) => severity)).not.toContain('error');
   });
 
-  it('add no burst of lists, which the timeline shows', async () => {
-    const bursts = WRITERS.map((name, i) => ({
-      ...writer(name),
-      from: 100 + 100 * i,
-      to: 160 + 100 * i,
-    }));
-    const report = await calmReportOn([...bursts, lister('brief', 2, { from: 450, to: 500 })]);
-    expect(report.findings.map(({ program }) => program)).toContain('brief');
-    expect(chooseCards(report)).toHaveLength(3);
+  const bursts = WRITERS.map((name, i) => ({
+    ...writer(name),
+    from: 100 + 100 * i,
+    to: 160 + 100 * i,
+  }));
+  const brief = lister('brief', 2, { from: 450, to: 500 });
+
+  it('add an agent that stops before the log ends', async () => {
+    const report = await calmReportOn([...bursts, brief]);
+    expect(chooseCards(report)[3]?.program).toBe('brief');
+  });
+
+  it('add a steady agent before a lighter burst of lists', async () => {
+    const report = await calmReportOn([...bursts, brief, lister('steady', 2)]);
+    expect(report.findings.slice(3).map(({ program }) => program)).toEqual(['brief', 'steady']);
+    expect(chooseCards(report)[3]?.program).toBe('steady');
+  });
+
+  it('add no accusation', async () => {
+    const report = await calmReportOn([...bursts, brief]);
+    const findings = report.findings.map((each) => ({ ...each, severity: 'error' as const }));
+    expect(chooseCards({ ...report, findings })).toHaveLength(3);
+  });
+
+  it('add lists although the lists of a first card were only throttled', async () => {
+    const report = await calmReportOn([...bursts, brief]);
+    const refused = { ...report.findings[3]!, kind: 'throttled' as const };
+    const findings = [refused, ...report.findings];
+    expect(chooseCards({ ...report, findings })).toHaveLength(4);
   });
 });
 
@@ -356,9 +383,9 @@ describe('a loop of writes', () => {
   it('may change nothing, so the finding says how to see the real changes', async () => {
     const [finding] = (await calmReportOn([loop(`patch ${MILL}/configmaps/a`)])).findings;
     expect(finding?.figures[0]).toBe('6,000 write requests');
-    expect(findingOf(finding!).figures).toContain(
-      'the log cannot show whether they changed anything',
-    );
+    expect(findingOf(finding!).facts).toEqual([
+      'The log cannot show how many of these requests changed nothing.',
+    ]);
     expect(finding?.evidence.join()).toContain(
       '"etcd-list get configmaps a -n mill -w --context ."',
     );
@@ -376,13 +403,13 @@ describe('a loop of writes', () => {
     }));
     const [finding] = (await calmReportOn(habits)).findings;
     expect(finding?.title).toContain('keeps controllers busy');
-    expect(finding?.caveat).toBeUndefined();
+    expect(finding?.facts).toBeUndefined();
   });
 
   it('that creates objects does change them', async () => {
     const [finding] = (await calmReportOn([loop(`create ${MILL}/events`)])).findings;
     expect(finding?.figures[0]).toBe('6,000 writes');
-    expect(finding?.caveat).toBeUndefined();
+    expect(finding?.facts).toBeUndefined();
     expect(finding?.evidence.join()).not.toContain('etcd-list get');
   });
 
