@@ -1,9 +1,12 @@
 /** A run's notes survive Stop, and count no object twice when the run goes on. */
-import { expect, it } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { utf8, utf8Lossy } from '#common/cluster/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { RunRecorder } from '#lsp/lists/runRecorder';
 import type { ListQuery, RunRecord } from '#protocol/model';
+import { startSavedDemo } from '#test/backups/savedDemo';
 import { object } from '#test/objects/kubeObjects';
 import { connectTo, listOnAnySource, useServer } from '#test/processes/lspClient';
 
@@ -91,4 +94,24 @@ it('reads a Namespace not after Stop, but once the run has gone on', async () =>
 
   const { notes } = await fetchAll(stopped);
   expect(notes).toEqual([expect.stringMatching(/^The namespace shop is Terminating/)]);
+});
+
+it('keeps the run of a snapshot that is replaced after a Pod that is being deleted', async () => {
+  const { put, save } = await startSavedDemo();
+  for (const name of ['a', 'b']) {
+    put(`/registry/pods/shop/${name}`, JSON.stringify(object('v1 Pod', name, undefined, HELD)));
+  }
+
+  const path = save();
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path });
+
+  // The file changes once the rows of the first page have arrived.
+  const spy = vi.spyOn(RunRecorder.prototype, 'addUnreadable');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementationOnce(() => writeFileSync(path, 'another file'));
+
+  const run = await listOnAnySource(client, { resource: 'pods', limit: '1' }, { follow: true });
+  expect(run).toMatchObject({ total: { returned: 1 }, notes: [] });
+  expect(run.failure?.sentence).toMatch(/changed/);
 });
