@@ -72,7 +72,7 @@ export const FIELDS = {
       total skipped callers notableLists`,
     health: HEALTH,
     findings: `${CARD} kind reason program caller object summary evidence contrast since until isFromStart
-      isOngoing episodes changes advice uri auditIDs workload flowSchema priorityLevel`,
+      isOngoing episodes changes advice uri auditIDs workload flowSchema priorityLevel facts`,
     'findings.contrast': 'text symptom since until slowMs traits suffering others',
     'findings.contrast.traits': 'kind values',
     'findings.contrast.suffering': 'count matching',
