@@ -4,6 +4,7 @@ import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
 import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/messages/panel';
+import { withoutIcons } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
 import { openSetting } from '../common/notices';
 import { showCopied } from '../common/statusMessage';
@@ -39,7 +40,7 @@ export function createWorkbench(
     pickLabel: async ({ keys }) => {
       const items = keys.map(([key, rows]) => ({
         key,
-        label: cellText(key),
+        label: withoutIcons(cellText(key)),
         description: counted(rows, 'row'),
       }));
       const picked = await window.showQuickPick(items, { title: 'Show a label as a column' });

@@ -8,17 +8,28 @@ export function byText(a: string, b: string): number {
 /** Compares two strings of digits by value, however long they are. */
 export const byDigits = (a: string, b: string): number => a.length - b.length || byText(a, b);
 
-const isDigit = (character: string): boolean => character >= '0' && character <= '9';
+/** Compares character codes, since a sort of 100,000 rows calls it millions of times. */
+const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
+
+function countDigits(text: string, start: number): number {
+  let end = start;
+  while (isDigit(text.charCodeAt(end))) end++;
+  return end - start;
+}
 
 /** Compares two texts, and the numbers in them by value, so that `node-9` comes before `node-11`. */
 export function byTextAndNumbers(a: string, b: string): number {
+  if (a === b) return 0;
+
   let at = 0;
-  while (at < a.length && a[at] === b[at]) at++;
+  while (a.charCodeAt(at) === b.charCodeAt(at)) at++;
 
   // The texts may begin to differ in the middle of a number.
-  while (isDigit(a.charAt(at - 1))) at--;
-  const [one, two] = [/^\d+/.exec(a.slice(at)), /^\d+/.exec(b.slice(at))];
-  return (one && two ? byDigits(one[0], two[0]) : 0) || byText(a, b);
+  while (isDigit(a.charCodeAt(at - 1))) at--;
+  const one = countDigits(a, at);
+  const two = countDigits(b, at);
+  const areNumbers = one > 0 && two > 0;
+  return areNumbers && one !== two ? one - two : byText(a, b);
 }
 
 /** In seconds. */
