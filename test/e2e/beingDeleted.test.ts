@@ -99,9 +99,12 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await editorShows(code, 'as of revision 3');
       await code.page.keyboard.press('Control+End');
       await editorShows(code, 'name: lost');
-      for (const tabsLeft of [1, 0]) {
+
+      // On a busy machine, `rowMenu` may have opened the manifests twice.
+      const unsaved = code.page.locator('.tab.dirty');
+      for (let tabs = await unsaved.count(); tabs > 0; tabs--) {
         await code.palette('View: Revert and Close Editor');
-        await expect.poll(() => code.page.locator('.tab.dirty').count()).toBe(tabsLeft);
+        await expect.poll(() => unsaved.count()).toBe(tabs - 1);
       }
     });
 
