@@ -174,11 +174,11 @@ function split(key: string): readonly [prefix: string, name: string] {
 /** `isSlip` allows no more edits. */
 const MAX_SLIP_EDITS = 2;
 
-/** Whether a word looks like a typo of one of the texts. Fast enough for each keystroke. */
-export function isSlipOfAny(word: string, texts: readonly string[]): boolean {
+/** The texts of which a word looks like a typo. */
+export function slipsOf(word: string, texts: readonly string[]): string[] {
   const letters = new LetterCounts(word.toLowerCase());
   const mayBeNear = (text: string): boolean => letters.least(text.toLowerCase()) <= MAX_SLIP_EDITS;
-  return texts.some((text) => mayBeNear(text) && isSlip(word, text));
+  return texts.filter((text) => mayBeNear(text) && isSlip(word, text));
 }
 
 function similarTexts(word: string, texts: readonly string[]): string[] {

@@ -757,6 +757,8 @@ describe("another selector's label", () => {
   const workloads = {
     'app/a.yaml': workload('a', 'app: storefront, engine: pg'),
     'app/b.yaml': workload('b', 'app: cart'),
+    'app/c.yaml': workload('c', 'app: mysql'),
+    'app/d.yaml': workload('d', 'app: api-v1'),
   };
   const offered = async (typed: string, labels: string) => {
     const files = { ...workloads, 'app/budget.yaml': asking(labels) };
@@ -771,8 +773,30 @@ describe("another selector's label", () => {
     expect(await offered(typed, labels)).toEqual(expected);
   });
 
-  it('is not offered as a whole selector if it has a typo', async () => {
-    expect((await offered('', 'app: storefrnt')).join()).not.toContain('storefrnt');
+  it.each(['', 'ap'])('is not offered as a whole selector with a typo after %j', async (typed) => {
+    expect((await offered(typed, 'app: storefrnt')).join()).not.toContain('storefrnt');
+  });
+
+  it('is not offered with a typo for a whole `matchLabels`', async () => {
+    const files = { ...workloads, 'app/budget.yaml': asking('app: storefrnt', 'other') };
+    const rows = (await completeAt(budget('\n    mat|'), { files })).labels.join();
+    expect(rows).toContain('storefront');
+    expect(rows).not.toContain('storefrnt');
+  });
+
+  it('is compared with the real ones only if it may be among the first rows', async () => {
+    const others = Array.from({ length: 20 }, (_, i) => asking(`app: a${i}`, `a${i}`));
+    const labelsAt = async (typed: string, name: string) => {
+      const files = {
+        ...workloads,
+        'app/e.yaml': others.join('---\n'),
+        'far/a.yaml': asking('app: storefrnt', name),
+      };
+      return (await completeAt(inShop(typed), { files })).labels;
+    };
+    expect((await labelsAt('app: ', 'other')).at(-1)).toBe('storefrnt');
+    expect(await labelsAt('app: ', 'shop')).not.toContain('storefrnt');
+    expect(await labelsAt('app: storefrn', 'other')).toEqual(['storefront']);
   });
 
   it.each([
@@ -780,6 +804,10 @@ describe("another selector's label", () => {
     ['app: st', 'app: storefront-2', 'storefront-2'],
     ['tier: st', 'tier: storefrnt', 'storefrnt'],
     ['app: store', 'app: store', 'store'],
+    ['app: ca', 'app: cart2', 'cart2'],
+    ['app: ap', 'app: api-v2', 'api-v2'],
+    ['app: mss', 'app: mssql', 'mssql'],
+    ['tier: go', 'app: storefrnt, tier: gold', 'gold'],
   ])('leads after %j if %j is no typo of a real label', async (typed, labels, expected) => {
     expect((await offered(typed, labels))[0]).toBe(expected);
   });
