@@ -786,17 +786,18 @@ describe("another selector's label", () => {
 
   it('is compared with the real ones only if it may be among the first rows', async () => {
     const others = Array.from({ length: 20 }, (_, i) => asking(`app: a${i}`, `a${i}`));
-    const labelsAt = async (typed: string, name: string) => {
+    const labelsAt = async (typed: string, labels: string, name = 'other') => {
       const files = {
         ...workloads,
         'app/e.yaml': others.join('---\n'),
-        'far/a.yaml': asking('app: storefrnt', name),
+        'far/a.yaml': asking(labels, name),
       };
       return (await completeAt(inShop(typed), { files })).labels;
     };
-    expect((await labelsAt('app: ', 'other')).at(-1)).toBe('storefrnt');
-    expect(await labelsAt('app: ', 'shop')).not.toContain('storefrnt');
-    expect(await labelsAt('app: storefrn', 'other')).toEqual(['storefront']);
+    expect((await labelsAt('app: ', 'app: storefrnt')).at(-1)).toBe('storefrnt');
+    expect(await labelsAt('app: ', 'app: storefrnt', 'shop')).not.toContain('storefrnt');
+    expect(await labelsAt('app: ap', 'app: api-w1')).toEqual(['api-v1']);
+    expect(await labelsAt('eng', 'engnie: pg')).not.toContain('engnie');
   });
 
   it.each([
@@ -807,7 +808,7 @@ describe("another selector's label", () => {
     ['app: ca', 'app: cart2', 'cart2'],
     ['app: ap', 'app: api-v2', 'api-v2'],
     ['app: mss', 'app: mssql', 'mssql'],
-    ['tier: go', 'app: storefrnt, tier: gold', 'gold'],
+    ['tier: ', 'app: storefrnt, tier: gold', 'gold'],
   ])('leads after %j if %j is no typo of a real label', async (typed, labels, expected) => {
     expect((await offered(typed, labels))[0]).toBe(expected);
   });

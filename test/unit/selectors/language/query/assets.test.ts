@@ -124,6 +124,7 @@ describe('the language configuration', () => {
 
     // VS Code suggests only at the end of a word, so a query's name must be one.
     expect('{{fi.continue}} a.continue'.match(word)).toEqual(['fi', '.continue', 'a.continue']);
+    expect('{{ fi.continue }}'.match(word)).toEqual(['fi', '.continue']);
     const [rule] = configuration.onEnterRules;
     expect(new RegExp(rule?.beforeText ?? '(?!)').test('kubectl get pods \\')).toBe(true);
     expect(new RegExp(rule?.beforeText ?? '').test('kubectl get pods')).toBe(false);
