@@ -47,7 +47,7 @@ async function hasAnswer(text: string, lsp: LspCaller): Promise<boolean> {
   if (hasError || tokenIn(text) || findLastRequest(text) !== undefined) return true;
 
   const pasted = await lsp.request('etcdList/pastedRequest', { text });
-  return 'query' in pasted || pasted.isOtherText !== true;
+  return !('isOtherText' in pasted);
 }
 
 /** Reads the terminal's selected text. VS Code gives it to an extension only through the clipboard. */

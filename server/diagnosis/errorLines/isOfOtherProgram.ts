@@ -1,7 +1,6 @@
 /** Recognizes errors that any Go program may log. A hover must not explain those unasked. */
-import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
 import type { ExplainedError } from './explainErrors';
-import { findRequest } from './namedRequest';
+import { findApiUri } from './namedRequest';
 
 const KUBERNETES_SIGNS = [
   /kube|k8s|etcd|api-?server|\bhelm\b|:(?:6443|2379)\b/i,
@@ -13,17 +12,11 @@ const KUBERNETES_SIGNS = [
   /ailed to (?:list|watch) (?:\*|\S+, (?:Kind|Resource)=)|Reconciler error|probe failed/,
 ];
 
-function showsKubernetes(line: string): boolean {
-  if (KUBERNETES_SIGNS.some((sign) => sign.test(line))) return true;
-
-  // Other programs have paths below /api/v1 too. The group of a custom resource has a dot.
-  const target = findRequest(line)?.objectRef;
-  return target !== undefined && (target.group.includes('.') || findBuiltIn(target) !== undefined);
-}
+const showsKubernetes = (line: string): boolean =>
+  findApiUri(line) !== undefined || KUBERNETES_SIGNS.some((sign) => sign.test(line));
 
 /** Whether the error is one of Go's own library, in a line that shows neither Kubernetes nor etcd. */
 export function isOfOtherProgram({ reason }: ExplainedError, line: string): boolean {
-  const isHandlerTimeout = reason === 'server-timeout' && line.includes('http: Handler timeout');
-  const isGeneral = reason === 'client-timeout' || reason === 'request-fails' || isHandlerTimeout;
+  const isGeneral = reason === 'client-timeout' || line.includes('http: Handler timeout');
   return isGeneral && !showsKubernetes(line);
 }

@@ -54,10 +54,6 @@ function commonWaitMs({ sender }: SenderDemand, all: readonly Affected[]): numbe
   return meanMs(rowsOf(others)) || 0;
 }
 
-/** The part of a sender's `time` that is more than waiting like everybody, in the same unit. */
-const beyondWaiting = (time: number, waited: number): number =>
-  time >= STANDS_OUT * waited ? time - waited : 0;
-
 /** The requests of a period that flow control let in. */
 function admittedDuring(all: readonly Traffic[], period: Period, span: InputSpan): Affected[] {
   return all
@@ -90,7 +86,7 @@ export function holdsSeats(demand: SenderDemand, symptom: Symptom, input: Counte
   const admitted = admittedDuring(others, episode, input);
   const neighbors = rowsOf(admitted.filter(({ traffic }) => levelOf(traffic) === level));
   const waitMs = Math.max(meanMs(neighbors) || 0, commonWaitMs(demand, admitted));
-  const ownMs = beyondWaiting(totalMs(own), countOf(own) * waitMs);
+  const ownMs = totalMs(own) - countOf(own) * waitMs;
   return ownMs >= busyMs && isMost(ownMs, totalMs(own) + totalMs(neighbors));
 }
 
@@ -174,14 +170,14 @@ function linkByTime(demand: SenderDemand, waitMs: number): Link | undefined {
   if (isTimed(top)) {
     const added = [...comparedTraffic.filter(mayBeNew), ...controllerWork];
     const waitedSeconds = (sum(added.map(extraCount)) * waitMs) / 1000;
+    const busySeconds = BUSY_SHARE * secondsOf(episode);
 
     // Whatever they waited, the requests needed at least their estimated work.
-    const ownSeconds = Math.max(beyondWaiting(extraTime, waitedSeconds), Math.min(extraTime, work));
-    const busySeconds = BUSY_SHARE * secondsOf(episode);
-    if (ownSeconds >= busySeconds) return 'measured';
+    if (Math.min(extraTime, work) >= busySeconds) return 'measured';
+    if (extraTime - waitedSeconds < busySeconds) return undefined;
 
     // Requests that took a little longer than everybody's may have worked, or only been unlucky.
-    return extraTime - waitedSeconds >= busySeconds ? 'guessed' : undefined;
+    return extraTime >= STANDS_OUT * waitedSeconds ? 'measured' : 'guessed';
   }
 
   // Traces show no earlier rate to rise from, and a request without an end may have run until the crash.

@@ -153,6 +153,16 @@ describe('a client with few, slow requests', () => {
     expect(await findingsOn([slow(NARROW), wren(NARROW)])).toMatchObject(blamed('measured'));
   });
 
+  it('is not excused by the long lists of another level', async () => {
+    const lists = {
+      ...slow({ flow: 'wide/a' }, 'list /api/v1/pods'),
+      program: 'finch',
+      every: 0.5,
+    };
+    const findings = await findingsOn([slow(NARROW), lists, wren(NARROW)]);
+    expect(findings.map(({ causedBy }) => causedBy)).toContain('hog');
+  });
+
   const neighbor = { ...slow(NARROW), program: 'finch', every: 20, more: NARROW };
   it.each<[string, Habit[]]>([
     ['is in another level', [slow({ flow: 'wide/a' })]],

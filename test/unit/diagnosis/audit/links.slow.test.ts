@@ -23,6 +23,7 @@ const END = 600;
 const INCIDENT = { from: 300, to: 400 };
 const PODS = 'list /api/v1/pods';
 const MILL = '/api/v1/namespaces/mill';
+const PATCH = `patch ${MILL}/configmaps/a`;
 
 const reportOn = async (habits: Habit[], how?: Auditing) => (await auditHabits(habits, how)).report;
 const calmReportOn = (habits: Habit[], how?: Auditing) =>
@@ -51,6 +52,13 @@ describe('slow answers', () => {
   it.each<[string, number, Partial<Habit>, string]>([
     ['keeps the server busy', 300, { ms: 2500 }, 'error measured'],
     ['takes a small part of the time', 300, { ms: 600 }, 'warning measured'],
+    ['takes a little longer than everybody', 1500, { ms: 2800 }, 'error guessed'],
+    [
+      'sends most of the slow requests',
+      300,
+      { request: PATCH, every: 0.1, ms: 900 },
+      'error measured',
+    ],
     ['only waits like everybody', 1500, { ms: 1700 }, 'warning measured'],
     [
       'has many requests waiting at once',
@@ -145,7 +153,6 @@ describe('slow answers', () => {
 const uneven = (ms: number, skew: number) => (second: number) =>
   Math.floor(second) % 5 === 0 ? skew * ms : ms;
 const isUp = ({ receivedAt = 0 }) => receivedAt < START + 400_000 || receivedAt > START + 430_000;
-const PATCH = `patch ${MILL}/configmaps/a`;
 
 describe('on a server that is slow throughout', () => {
   const readers = (ms: (second: number) => number): Habit => ({
@@ -273,6 +280,21 @@ describe('the cards beside three busy writers', () => {
     expect(chooseCards(report)[3]?.program).toBe('steady');
   });
 
+  it('add the lists of a client whose writes weigh more', async () => {
+    const writes = { ...writer('brief'), from: 20, to: 80, every: 0.05 };
+    const report = await calmReportOn([...bursts, brief, writes]);
+    expect(chooseCards(report)[3]?.title).toContain('brief lists');
+  });
+
+  it('add no finding about gets', async () => {
+    const report = await calmReportOn([...bursts, brief]);
+    const programs = report.programs.map((program) => ({
+      ...program,
+      rows: program.rows.map((row) => ({ ...row, verb: 'get' })),
+    }));
+    expect(chooseCards({ ...report, programs })).toHaveLength(3);
+  });
+
   it('add no accusation', async () => {
     const report = await calmReportOn([...bursts, brief]);
     const findings = report.findings.map((each) => ({ ...each, severity: 'error' as const }));
@@ -287,10 +309,15 @@ describe('the cards beside three busy writers', () => {
   });
 });
 
-it('dates an entry by the first request that it counts, not by earlier work of its sender', async () => {
+it.each([
+  `create ${MILL}/configmaps`,
+  'get /api/v1/namespaces/mill',
+  `delete ${MILL}/configmaps/c-#`,
+])('dates an entry by the first request that it counts, not by an earlier %s', async (earlier) => {
   const ann = { program: 'ann', ms: 10 };
   const { episodes } = await calmReportOn([
     { ...ann, request: `create ${MILL}/configmaps`, from: 250, to: 298, every: 0.25 },
+    { ...ann, request: earlier, from: 299, to: 304, every: 3 },
     { ...ann, request: 'delete /api/v1/namespaces/mill', from: 302, to: 305, every: 1 },
     {
       program: 'kube-controller-manager',
@@ -302,9 +329,9 @@ it('dates an entry by the first request that it counts, not by earlier work of i
       more: { user: 'system:kube-controller-manager' },
     },
   ]);
-  expect(episodes).toMatchObject([
-    { cause: expect.stringContaining('deletes Namespace') as string, since: START + 302_000 },
-  ]);
+  expect(episodes.find(({ cause }) => cause.includes('deletes Namespace'))?.since).toBe(
+    START + 302_000,
+  );
 });
 
 it.each([

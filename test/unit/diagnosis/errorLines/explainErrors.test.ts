@@ -225,7 +225,12 @@ describe('errors of 410', () => {
   });
 
   it('leave the meaning of another error alone', () => {
-    const text = ['etcdserver: no leader', expired(40), expired(40), expired(40)].join('\n');
+    const text = [
+      'mvcc: required revision is a future revision',
+      expired(40),
+      expired(40),
+      expired(40),
+    ].join('\n');
     expect(
       explainPaste(text).errors.map(({ meaning }) => meaning.includes('repeats 3 times')),
     ).toEqual([false, true]);
