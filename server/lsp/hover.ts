@@ -2,8 +2,8 @@
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { HoverText, TextPosition } from '#protocol/model';
 import type { ConnectionHolder } from './connections/connectionHolder';
-import type { Router } from './router';
-import { withPlainPunctuation } from './standalone';
+import type { Router } from './requests/router';
+import { withPlainPunctuation } from './requests/standalone';
 import { hoverToken } from './tokens/tokenHover';
 
 /** Documents by URI; undefined for one that is not open. */

@@ -9,9 +9,9 @@ import {
   type InitializeResult,
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
-import type { Declared } from '#lsp/editor';
+import type { Declared } from '#lsp/editor/editor';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
-import { withPlainPunctuation } from '#lsp/standalone';
+import { withPlainPunctuation } from '#lsp/requests/standalone';
 import { requestParams } from '#protocol/messages/lsp';
 import { refusalOf, startProcess, useServer } from '#test/processes/lspClient';
 import { programs } from '#test/processes/programs';

@@ -8,7 +8,7 @@ import { EncryptionConfigError } from '#engine/kube/encryption/configFile';
 import { Encryption } from '#engine/kube/encryption/encryption';
 import { FailureError } from '#protocol/messages/errors';
 import type { ConnectParams } from '#protocol/model';
-import { badRequest } from '../failures';
+import { badRequest } from '../editor/failures';
 import type { ConnectionConfig } from '#engine/etcd/connect';
 import type { TlsConfig } from '#engine/etcd/secureContext';
 import type { TlsSetting } from '#protocol/settings';

@@ -2,7 +2,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { plainMessage } from '#engine/notices/failureText';
 import { FailureError } from '#protocol/messages/errors';
-import { unlessAborted } from '../failures';
+import { unlessAborted } from '../editor/failures';
 
 export type DemoMessage =
   | { readonly kind: 'ready'; readonly endpoint: string }

@@ -1,7 +1,7 @@
 /** A request that reads over the open connection, and ends with it. */
 import { FailureError } from '#protocol/messages/errors';
 import { TargetError } from '#engine/lists/targets/errors';
-import { failureOf } from '../failures';
+import { failureOf } from '../editor/failures';
 import type { OpenConnection } from './openConnection';
 
 /** Runs `read` on the connection, and aborts it if the request is cancelled or the connection closes. */

@@ -13,10 +13,10 @@ import {
   isCachedOnRelease,
   type ServerDescription,
 } from '#engine/store/cache/versions/serverDescription';
-import { isEtcdFailure, failureOf } from '../failures';
-import { knownTarget } from '../knownTargets';
+import { isEtcdFailure, failureOf } from '../editor/failures';
+import { knownTarget } from '../connections/known/knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
-import { readDefinitionNames } from '../resources';
+import { readDefinitionNames } from '../resources/resources';
 import { customResourcesOf } from './customResources';
 import { IndexCache } from './indexCache';
 import type { IndexTarget } from './indexTarget';
@@ -27,7 +27,7 @@ import { readServedIndex } from '#engine/sources/sample/servedIndex';
 import { indexedResource, type IndexRequest } from '#engine/sources/sample/indexRequest';
 import { readStoredIndex } from '#engine/sources/sample/storedIndex';
 import type { EtcdAccess } from '#engine/sources/source';
-import type { Services } from '../services';
+import type { Services } from '../requests/services';
 
 /** Where to look in one namespace, or in a resource without: names begin with a letter or digit. */
 const LETTERS = ['c', 'e', 'h', 'k', 'n', 'p', 's', 'v'];

@@ -2,7 +2,7 @@ import { isKeyPrefix } from '#common/text/keyPrefix';
 import { plainMessage } from '#engine/notices/failureText';
 import { nearestText } from '#engine/kube/resources/suggest';
 import { namespaceNameErrors } from '#engine/kube/selectors/index';
-import { knownTarget } from '../knownTargets';
+import { knownTarget } from '../connections/known/knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
 
 export interface IndexTarget {

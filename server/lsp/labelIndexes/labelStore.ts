@@ -15,8 +15,8 @@ import { ConnectionIndexes, SECRETS, type ReadObjects } from './connectionIndexe
 import { contradicts, needsExplanation, type FinishedRun } from './finishedRun';
 import { indexTargetOf, type IndexTarget } from './indexTarget';
 import { ReadQueue } from './readQueue';
-import type { StartProgress } from '../progress';
-import type { Services } from '../services';
+import type { StartProgress } from '../editor/progress';
+import type { Services } from '../requests/services';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 
 type LabelServices = Omit<Services, 'holder'> & {

@@ -1,5 +1,5 @@
 /** Runs one read at a time, the latest request first. */
-import type { Progress, StartProgress } from '../progress';
+import type { Progress, StartProgress } from '../editor/progress';
 
 export interface Job {
   /** Jobs with the same id count as one. */

@@ -1,6 +1,6 @@
 /** What failed lately, so that it is not tried again at once. */
 import type { Clock } from '#common/time/clock';
-import { automaticFailure, isUnreachable } from '../failures';
+import { automaticFailure, isUnreachable } from '../editor/failures';
 
 /** How long a failure is remembered, unless the connection recovers first. */
 const REMEMBERED_MS = 30_000;

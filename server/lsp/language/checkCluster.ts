@@ -14,11 +14,11 @@ import { chosenLevel, type Diagnostic, type Severities } from '#selectors/langua
 import { shownMessage } from '#selectors/language/firstSentence';
 import type { CheckedCluster, StoredGap, StoredProblem } from '#protocol/queries/check';
 import { objectUri, type StoredIn } from '#protocol/messages/storedObject';
-import { badRequest } from '../failures';
+import { badRequest } from '../editor/failures';
 import { openReader } from '../labelIndexes/openReader';
-import type { StartProgress } from '../progress';
-import type { Router } from '../router';
-import type { Services } from '../services';
+import type { StartProgress } from '../editor/progress';
+import type { Router } from '../requests/router';
+import type { Services } from '../requests/services';
 
 export function registerCheckCluster(
   router: Router,

@@ -19,7 +19,7 @@ import { commands } from '#protocol/names';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { countMatches } from '#selectors/language/stored/selectorHover';
 import type { ObjectsRead, OpenConnection } from '../connections/openConnection';
-import { ASK_AGAIN } from '../failures';
+import { ASK_AGAIN } from '../editor/failures';
 import type { OpenCluster } from './openCluster';
 
 const MAX_OWNERS = 5;

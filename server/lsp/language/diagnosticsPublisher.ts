@@ -26,7 +26,7 @@ import { ruleOf } from '#selectors/language/rules';
 import { shownMessage } from '#selectors/language/firstSentence';
 import type { StoredLabels } from '#selectors/language/stored/storedLabels';
 import type { SourceId } from '#protocol/connections/sources';
-import { ASK_AGAIN } from '../failures';
+import { ASK_AGAIN } from '../editor/failures';
 import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
 import { locationOf } from './goToSelected';

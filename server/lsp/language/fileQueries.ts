@@ -8,7 +8,7 @@ import { requestHeading } from '#selectors/language/query/requestHeading';
 import type { ListQuery } from '#protocol/model';
 import type { FileQueries, FileQuery, FileRequest } from '#protocol/queries/queryFiles';
 import { queryText } from '#protocol/wording/queryText';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 import type { DocumentWorker } from './documentWorker';
 import { fileContextOf } from './fileContext';
 import { currentResult, rangeOf } from './queryFeatures';

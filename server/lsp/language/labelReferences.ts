@@ -21,7 +21,7 @@ import type { ObjectSummary } from '#selectors/language/manifest/summaries/summa
 import type { SelectorInfo } from '#selectors/language/model';
 import { placesText } from '#selectors/language/stored/selectorHover';
 import type { HoverText } from '#protocol/model';
-import type { Editor } from '../editor';
+import type { Editor } from '../editor/editor';
 import type { AnalysisCache } from './analysisCache';
 import { referencesInChart, usersOfRenderedLabel } from './chartReferences';
 import type { AnalyzedFile } from './closedProblems';

@@ -4,7 +4,7 @@ import { resourceOfKind } from '#selectors/language/manifest/fields/kubeObject';
 import { yamlDocumentAt } from '#selectors/language/yaml/splitDocuments';
 import type { SelectedObjects } from '#protocol/messages/explorer';
 import type { HoverDocuments } from '../hover';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 
 export function registerObjectAt(router: Router, documents: HoverDocuments): void {
   router.handle('etcdList/objectAt', ({ textDocument, position }) => {

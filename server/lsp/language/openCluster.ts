@@ -10,7 +10,7 @@ import { isTemplate } from '#selectors/helm/find';
 import { nameStem, type ObjectIndex } from '#selectors/language/across/objectIndex';
 import type { Overlays } from '#selectors/language/kustomize/overlays';
 import { SERVER_KINDS } from '#selectors/language/manifest/summaries/summarizeMonitoring';
-import { unlessAborted } from '../failures';
+import { unlessAborted } from '../editor/failures';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { OpenCharts } from './openCharts';
 import type { WorkspaceObjects } from './workspaceObjects';

@@ -13,7 +13,7 @@ import { isTarget } from '#selectors/language/manifest/summaries/summary';
 import type { SelectorInfo } from '#selectors/language/model';
 import { selectsText } from '#selectors/language/stored/selectorHover';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
-import type { Editor } from '../editor';
+import type { Editor } from '../editor/editor';
 import type { AnalysisCache } from './analysisCache';
 import { foldersToNameFrom, NO_PATH } from './workspaceObjects';
 

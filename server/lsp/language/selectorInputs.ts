@@ -29,9 +29,9 @@ import {
 } from '#protocol/queries/check';
 import type { ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
-import { knownTarget, type KnownTarget } from '../knownTargets';
+import { knownTarget, type KnownTarget } from '../connections/known/knownTargets';
 import type { LabelStore } from '../labelIndexes/labelStore';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 import {
   mergedItems,
   storedNames,

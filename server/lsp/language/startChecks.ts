@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import type { Connection } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { localPaths } from '../editor';
+import { localPaths } from '../editor/editor';
 import { isProjectFile } from '#selectors/checks/project/projectFile';
 import { NOT_READ } from '#selectors/checks/project/projectFiles';
 import { HAS_FIELD_SELECTOR } from '#selectors/language/knownResources';

@@ -5,7 +5,7 @@ import { hasManifestExtension } from '#common/files/manifestFiles';
 import { isProjectFile } from '#selectors/checks/project/projectFile';
 import { mayNeedAnalysis } from '#selectors/language/manifest/prefilter';
 import { mayHaveSummary } from '#selectors/language/manifest/summaries/summarizeFile';
-import { localPaths, type Editor } from '../editor';
+import { localPaths, type Editor } from '../editor/editor';
 import type { ClosedProblems } from './closedProblems';
 import type { DocumentWorker } from './documentWorker';
 import { WorkspaceFiles } from './workspaceFiles';

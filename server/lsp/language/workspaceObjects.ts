@@ -10,7 +10,7 @@ import { isKustomization } from '#selectors/language/manifest/fields/kubeObject'
 import { Builds } from '#selectors/language/kustomize/builds';
 import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import type { SelectorInfo } from '#selectors/language/model';
-import type { Editor } from '../editor';
+import type { Editor } from '../editor/editor';
 import { FormerLabels } from './formerLabels';
 import { neededFirst, wordsOf, type FileTest } from './neededFirst';
 import type { WorkspaceVerdicts } from '#selectors/language/documentAnalysis';

@@ -3,8 +3,8 @@ import { systemClock } from '#common/time/clock';
 import { bytesText } from '#common/text/numbers';
 import { defaultQuery } from '#protocol/model';
 import type { HistoryOptions } from '#engine/sources/history/search';
-import type { StartProgress } from '../progress';
-import type { Router } from '../router';
+import type { StartProgress } from '../editor/progress';
+import type { Router } from '../requests/router';
 import { parseKey } from './openObject';
 import { toListRequest } from './query';
 

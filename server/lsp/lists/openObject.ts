@@ -20,16 +20,16 @@ import { unreadableReason } from '#engine/notices/storeFailures';
 import { isStoredIn } from '#protocol/messages/storedObject';
 import type { OpenedObject, OpenObjectParams } from '#protocol/model';
 import type { Source, StoredEntry } from '#engine/sources/source';
-import { InvalidParamsError, badRequest } from '../failures';
-import { listedTarget } from '../knownTargets';
+import { InvalidParamsError, badRequest } from '../editor/failures';
+import { listedTarget } from '../connections/known/knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
-import type { StartProgress } from '../progress';
+import type { StartProgress } from '../editor/progress';
 import { cronJobPodsLink } from './cronJobPods';
 import { fieldLine } from './fieldLine';
 import { objectLinks } from './objectLinks';
 import { objectProblems } from './objectProblems';
 import { plainDocument } from './plainDocument';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /** Bytes shown of a value that is neither an object nor text. */

@@ -5,7 +5,7 @@ import { namespaceForToken } from '#engine/lists/namespaceField';
 import { activeFilters, READ_MODES, withName, type ListRequest } from '#engine/lists/request';
 import type { ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
-import { badRequest } from '../failures';
+import { badRequest } from '../editor/failures';
 
 /** Converts the query bar's texts into the engine's request. Throws `FailureError` if the limit is not a number. */
 export function toListRequest(query: ListQuery, toEnd = false): ListRequest {

@@ -6,11 +6,11 @@ import type { ListTarget } from '#engine/lists/targets/target';
 import { commandTexts, withoutNamespace } from './commandTexts';
 import type { SourceAccess } from '../connections/accessFlags';
 import type { ConnectionHolder } from '../connections/connectionHolder';
-import { badRequest } from '../failures';
-import { knownTarget } from '../knownTargets';
+import { badRequest } from '../editor/failures';
+import { knownTarget } from '../connections/known/knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
 import { toListRequest } from './query';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 
 export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
   router.handle('etcdList/commands', async (params, { signal, connection }) => {

@@ -11,7 +11,7 @@ import type { ConnectionHandle } from '#protocol/messages/handle';
 import type { ListParams } from '#protocol/model';
 import { MAX_LIGHT_BYTES, type ConfirmRead } from '#protocol/queries/unlimited';
 import { amountOf } from '#protocol/wording/planFigures';
-import { unlessAborted } from '../failures';
+import { unlessAborted } from '../editor/failures';
 import type { PausableClock } from './pausableClock';
 
 export class ReadGuard {

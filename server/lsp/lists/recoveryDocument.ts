@@ -14,7 +14,7 @@ import { NoHistoryError } from '#engine/sources/history/errors';
 import { KeyPlaces } from '#engine/sources/history/keyPlaces';
 import { sourceFlags } from '../connections/accessFlags';
 import type { OpenConnection } from '../connections/openConnection';
-import { badRequest } from '../failures';
+import { badRequest } from '../editor/failures';
 import { parseKey } from './openObject';
 
 const SAVE_ROW =

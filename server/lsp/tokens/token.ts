@@ -17,9 +17,9 @@ import {
 } from '#selectors/language/explainContinueToken';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '#protocol/messages/token';
 import type { ConnectionHolder } from '../connections/connectionHolder';
-import { badRequest } from '../failures';
+import { badRequest } from '../editor/failures';
 import type { OpenConnection } from '../connections/openConnection';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 import { hoverToken } from './tokenHover';
 import { fitsScope, listText, otherListWarning, tokenList, type TokenList } from './tokenList';
 import { findTokenRequest } from './tokenRequest';

@@ -4,7 +4,7 @@ import { keyPrefixOf } from '#engine/lists/prepare';
 import { StoreError } from '#engine/store/errors';
 import { customTarget, prefixTarget, type ListTarget } from '#engine/lists/targets/target';
 import { startFitsScope } from '#engine/lists/targets/tokenOnEtcd';
-import { knownTarget } from '../knownTargets';
+import { knownTarget } from '../connections/known/knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
 
 export interface TokenList {

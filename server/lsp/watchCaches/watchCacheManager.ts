@@ -10,10 +10,10 @@ import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { ListParams } from '#protocol/model';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
 import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
-import { cancelled, badRequest } from '../failures';
-import type { EngineGates } from '../engineGates';
+import { cancelled, badRequest } from '../editor/failures';
+import type { EngineGates } from '../connections/known/engineGates';
 import type { OpenConnection } from '../connections/openConnection';
-import type { Router } from '../router';
+import type { Router } from '../requests/router';
 import { WatchCaches } from './watchCaches';
 
 export interface WatchCacheManagerParts {

@@ -1,7 +1,7 @@
 /** The watch caches of one connection, by resource. They share one memory limit. */
 import type { CacheStatus, WatchCache } from '#engine/store/cache/interfaces';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
-import { failureOf, badRequest, unlessAborted } from '../failures';
+import { failureOf, badRequest, unlessAborted } from '../editor/failures';
 
 /** Each cache keeps a watch open on etcd. */
 export const MAX_CACHES = 4;

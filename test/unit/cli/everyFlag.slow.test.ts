@@ -8,7 +8,7 @@ import { encodeContinue } from '#engine/store/tokens/continueToken';
 import type { DocumentWorker, HeldDocument } from '#lsp/language/documentWorker';
 import { registerPastedRequest } from '#lsp/language/pastedRequest';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
-import { createRouter } from '#lsp/router';
+import { createRouter } from '#lsp/requests/router';
 import type { PastedRequest } from '#protocol/queries/queryFiles';
 import { openQueries } from '#selectors/language/openDocument';
 import { runCommand } from '#test/processes/inProcess';

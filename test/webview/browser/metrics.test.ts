@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { metricsRead } from '#lsp/metrics/readMetrics';
+import { metricsRead } from '#lsp/reports/readMetrics';
 import { ScrapeReader } from '#engine/scrape/scrapeReader';
 import type { MetricsPageReport } from '#protocol/reports/metrics';
 import { busyLoads, quietLoads, scrapeText } from '#test/reports/sampleScrape';

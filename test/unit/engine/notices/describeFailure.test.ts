@@ -10,7 +10,7 @@ import {
 } from '#engine/sources/apiServer/client/errors';
 import { systemClock } from '#common/time/clock';
 import { EtcdError } from '#engine/etcd/errors';
-import { failureOf, isUnreachable } from '#lsp/failures';
+import { failureOf, isUnreachable } from '#lsp/editor/failures';
 import { TokenLoopError } from '#engine/lists/errors';
 import { plainRequest } from '#engine/lists/request';
 import { ScrapeError } from '#engine/scrape/errors';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { onConnection } from '#lsp/connections/onConnection';
 import type { OpenConnection } from '#lsp/connections/openConnection';
-import { unlessAborted } from '#lsp/failures';
+import { unlessAborted } from '#lsp/editor/failures';
 
 function startRead(parts: Partial<OpenConnection> = {}) {
   const [request, closing] = [new AbortController(), new AbortController()];

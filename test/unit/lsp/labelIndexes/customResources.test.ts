@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { EtcdError } from '#engine/etcd/errors';
-import { readDefinitionNames } from '#lsp/resources';
+import { readDefinitionNames } from '#lsp/resources/resources';
 import { never, ready, rig, type FakeEtcd } from './support';
 
 const DEFINITIONS = '/registry/apiextensions.k8s.io/customresourcedefinitions/';

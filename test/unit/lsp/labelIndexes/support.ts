@@ -13,9 +13,9 @@ import type {
   RangeRequest,
 } from '#engine/etcd/interfaces';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
-import { EtcdConnection } from '#lsp/connections/etcdConnection';
+import { EtcdConnection } from '#lsp/connections/etcd/etcdConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
-import { ServerSettings } from '#lsp/settings';
+import { ServerSettings } from '#lsp/editor/settings';
 import { LabelStore } from '#lsp/labelIndexes/labelStore';
 import { scriptedError, scriptedEtcd } from '#test/etcd/scriptedEtcd';
 

@@ -10,7 +10,7 @@ import {
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { Editor } from '#lsp/editor';
+import { Editor } from '#lsp/editor/editor';
 import { registerLanguage, type Language } from '#lsp/language/registerLanguage';
 import { defaultSettings } from '#protocol/settings';
 import { inProcessWorker, nothingStored, Timers } from './support';

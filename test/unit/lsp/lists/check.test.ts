@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { checkQuery } from '#lsp/lists/check';
-import { knownTarget } from '#lsp/knownTargets';
+import { knownTarget } from '#lsp/connections/known/knownTargets';
 import { query } from '../../client/support';
 
 const token = Buffer.from('{"v":"meta.k8s.io/v1","rv":5,"start":"a\\u0000"}').toString('base64url');

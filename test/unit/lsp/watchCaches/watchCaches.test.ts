@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { WatchCache } from '#engine/store/cache/interfaces';
 import { MAX_CACHES, WatchCaches } from '#lsp/watchCaches/watchCaches';
-import { failureOf } from '#lsp/failures';
+import { failureOf } from '#lsp/editor/failures';
 import { servedNotes } from '#lsp/lists/list';
 import { scriptedEtcd } from '#test/etcd/scriptedEtcd';
 import { cacheRig, knownProgress } from '#test/lists/cacheRig';

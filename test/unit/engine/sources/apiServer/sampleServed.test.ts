@@ -6,7 +6,7 @@ import { systemClock } from '#common/time/clock';
 import { silentLog } from '#common/process/log';
 import { ContextConnection } from '#lsp/connections/contextConnection';
 import { LabelStore } from '#lsp/labelIndexes/labelStore';
-import { ServerSettings } from '#lsp/settings';
+import { ServerSettings } from '#lsp/editor/settings';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
 import type { SampleRequest } from '#engine/lists/servedSample';
 import { explainRequestOf } from '#explain/ways/explainRequest';

@@ -19,7 +19,7 @@ import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOf } from '#explain/ways/explainRequest';
 import { ContextConnection } from '#lsp/connections/contextConnection';
 import { LabelStore } from '#lsp/labelIndexes/labelStore';
-import { ServerSettings } from '#lsp/settings';
+import { ServerSettings } from '#lsp/editor/settings';
 
 const { signal } = new AbortController();
 const quietly = { signal, notice: () => undefined };

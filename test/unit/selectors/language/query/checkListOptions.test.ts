@@ -3,7 +3,7 @@ import { parseArgs } from '#cli/args/parse';
 import { CliError } from '#cli/exit';
 import { optionWarnings } from '#cli/notes/requestAdvice';
 import { DIAGNOSTICS } from '#selectors/language/rules';
-import { knownTarget } from '#lsp/knownTargets';
+import { knownTarget } from '#lsp/connections/known/knownTargets';
 import { checkQuery } from '#lsp/lists/check';
 import { query } from '../../../client/support';
 import { open } from './support';
