@@ -10,7 +10,7 @@ import type { FileQueries, FileQuery, FileRequest } from '#protocol/queries/quer
 import { queryText } from '#protocol/wording/queryText';
 import type { Router } from '../requests/router';
 import type { DocumentWorker } from './documentWorker';
-import { fileContextOf } from './fileContext';
+import { fileContextOf } from '../queries/fileContext';
 import { currentResult, rangeOf } from './queryFeatures';
 
 export function registerFileQueries(

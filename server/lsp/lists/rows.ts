@@ -17,7 +17,7 @@ import type { ListItem } from '#engine/store/interfaces';
 import { storageCells } from '#engine/lists/targets/storedForm';
 import type { StoredValue, ListTarget } from '#engine/lists/targets/target';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
-import { leadsToPods } from './objectLinks';
+import { leadsToPods } from '../objects/objectLinks';
 
 /** The table cells of an object. */
 export type CellReader = (object: StoredObject) => RowCells;

@@ -27,7 +27,7 @@ import { connectionFacts } from '../connections/known/connectionFacts';
 import { engineGates } from '../connections/known/engineGates';
 import { failureOf, badRequest } from '../editor/failures';
 import type { OpenConnection } from '../connections/openConnection';
-import { toListRequest } from '../lists/query';
+import { toListRequest } from '../queries/query';
 import type { Router } from '../requests/router';
 import type { Notify, Services } from '../requests/services';
 

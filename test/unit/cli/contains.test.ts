@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
-import { commandsFor } from '#lsp/lists/queryCommands';
+import { commandsFor } from '#lsp/queries/queryCommands';
 import { findResource } from '#engine/kube/resources/resources';
 import { builtInTarget } from '#engine/lists/targets/target';
 import { defaultQuery } from '#protocol/model';

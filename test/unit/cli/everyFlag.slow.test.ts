@@ -6,7 +6,7 @@ import { buildProgram } from '#cli/args/parse';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import type { DocumentWorker, HeldDocument } from '#lsp/language/documentWorker';
-import { registerPastedRequest } from '#lsp/language/pastedRequest';
+import { registerPastedRequest } from '#lsp/queryBar/pastedRequest';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
 import { createRouter } from '#lsp/requests/router';
 import type { PastedRequest } from '#protocol/queries/queryFiles';

@@ -11,7 +11,7 @@ import { Totals } from '#engine/lists/totals';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { etcdSource } from '#engine/sources/etcdSource';
 import type { TotalRecord } from '#engine/store/interfaces';
-import { toListRequest } from '#lsp/lists/query';
+import { toListRequest } from '#lsp/queries/query';
 import { defaultQuery } from '#protocol/model';
 import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { keptContext } from './support';

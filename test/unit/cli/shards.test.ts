@@ -3,7 +3,7 @@ import { utf8 } from '#common/cluster/bytes';
 import { findResource } from '#engine/kube/resources/resources';
 import { builtInTarget } from '#engine/lists/targets/target';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { commandsFor } from '#lsp/lists/queryCommands';
+import { commandsFor } from '#lsp/queries/queryCommands';
 import { defaultQuery } from '#protocol/model';
 import { END, range } from '#test/lists/shards';
 import { runCommand } from '#test/processes/inProcess';

@@ -16,12 +16,12 @@ import {
 } from '#common/text/listFilters';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { whyNotServed } from '#explain/answer/notAList';
-import { commandsFor } from '#lsp/lists/queryCommands';
+import { commandsFor } from '#lsp/queries/queryCommands';
 import { PARAMETER_CHOICES } from '#selectors/language/query/choices';
 import { parseQuery } from '#serve/apiRequest';
 import { explainRequestOf } from '#explain/ways/explainRequest';
 import { requestLine } from '#explain/ways/requestText';
-import { toListRequest } from '#lsp/lists/query';
+import { toListRequest } from '#lsp/queries/query';
 import { findResource } from '#engine/kube/resources/resources';
 import { listForTarget } from '#engine/lists/prepare';
 import type { ListRequest } from '#engine/lists/request';

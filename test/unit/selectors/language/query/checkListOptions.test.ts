@@ -4,7 +4,7 @@ import { CliError } from '#cli/exit';
 import { optionWarnings } from '#cli/notes/requestAdvice';
 import { DIAGNOSTICS } from '#selectors/language/rules';
 import { knownTarget } from '#lsp/connections/known/knownTargets';
-import { checkQuery } from '#lsp/lists/check';
+import { checkQuery } from '#lsp/queryBar/check';
 import { query } from '../../../client/support';
 import { open } from './support';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { objectProblems } from '#lsp/lists/objectProblems';
+import { objectProblems } from '#lsp/objects/objectProblems';
 
 const lines = (object: JsonObject): string[] =>
   objectProblems(object).map(({ subject, text }) => `${subject} | ${text}`);

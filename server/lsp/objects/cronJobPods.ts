@@ -7,7 +7,7 @@ import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { readOwnPages } from '#engine/sources/ownPages';
 import type { Source } from '#engine/sources/source';
 import { defaultQuery, type Link } from '#protocol/model';
-import { toListRequest } from './query';
+import { toListRequest } from '../queries/query';
 
 /** Lists the Jobs of the CronJob's namespace at `revision`, or at the latest one if that is empty. */
 export async function cronJobPodsLink(

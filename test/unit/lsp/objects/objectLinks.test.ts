@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { leadsToPods, objectLinks } from '#lsp/lists/objectLinks';
+import { leadsToPods, objectLinks } from '#lsp/objects/objectLinks';
 import type { LinkName } from '#protocol/messages/links';
 import { selectionText } from '#protocol/wording/queryText';
 

@@ -6,7 +6,7 @@ import type { HistoryOptions } from '#engine/sources/history/search';
 import type { StartProgress } from '../editor/progress';
 import type { Router } from '../requests/router';
 import { parseKey } from './openObject';
-import { toListRequest } from './query';
+import { toListRequest } from '../queries/query';
 
 const ALL_KEYS = '""';
 const PROGRESS_DELAY_MS = 500;

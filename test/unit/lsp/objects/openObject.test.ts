@@ -8,7 +8,7 @@ import { EtcdError } from '#engine/etcd/errors';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { EtcdConnection } from '#lsp/connections/etcd/etcdConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
-import { registerOpenObject } from '#lsp/lists/openObject';
+import { registerOpenObject } from '#lsp/objects/openObject';
 import { createRouter } from '#lsp/requests/router';
 import type { OpenedObject } from '#protocol/model';
 import { parseCrd } from '#engine/lists/targets/crd';

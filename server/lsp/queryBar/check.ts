@@ -22,8 +22,8 @@ import type { ListQuery } from '#protocol/model';
 import { StoreError } from '#engine/store/errors';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../connections/known/knownTargets';
-import { checkSelectorInput } from '../language/selectorInputs';
-import { parseLimit, toListRequest } from './query';
+import { checkSelectorInput } from './selectorInputs';
+import { parseLimit, toListRequest } from '../queries/query';
 import type { Router } from '../requests/router';
 import type { WatchCacheManager } from '../watchCaches/watchCacheManager';
 

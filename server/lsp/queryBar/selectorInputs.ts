@@ -38,9 +38,9 @@ import {
   untilCursor,
   usesWorkspace,
   waitForWorkspace,
-} from './completion';
+} from '../language/completion';
 import { moveToFields } from './moveToFields';
-import type { Workspace } from './languageParts';
+import type { Workspace } from '../language/languageParts';
 
 /** Problems shown for one input. Each fix holds a copy of the whole selector. */
 const MAX_PROBLEMS = 5;

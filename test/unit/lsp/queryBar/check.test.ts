@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkQuery } from '#lsp/lists/check';
+import { checkQuery } from '#lsp/queryBar/check';
 import { knownTarget } from '#lsp/connections/known/knownTargets';
 import { query } from '../../client/support';
 
