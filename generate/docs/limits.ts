@@ -2,13 +2,16 @@
 import { maxRuns, maxSize } from '../../client/panel/history';
 import { maxRequests } from '../../server/protocol/messages/keptRequests';
 import { MAX_ROWS } from '../../client/queries/resultText';
-import { MEMORY_MIB } from '../../server/lsp/language/workerThread';
-import { TIMEOUT_MS } from '../../server/lsp/language/documentWorker';
-import { MAX_DIAGNOSTICS } from '../../server/lsp/language/diagnosticsPublisher';
-import { MAX_COMPARED_SELECTORS } from '../../server/lsp/language/documentDiagnostics';
-import { MAX_QUERIES_WITH_LENSES as MAX_QUERIES } from '../../server/lsp/language/queryLenses';
-import { MAX_WITH_LENSES as MAX_SELECTORS } from '../../server/lsp/language/selectorFeatures';
-import { MAX_DELAY_MS, MIN_DELAY_MS } from '../../server/lsp/language/diagnosticsPublisher';
+import { MEMORY_MIB } from '../../server/lsp/language/worker/workerThread';
+import { TIMEOUT_MS } from '../../server/lsp/language/worker/documentWorker';
+import { MAX_DIAGNOSTICS } from '../../server/lsp/language/documents/diagnosticsPublisher';
+import { MAX_COMPARED_SELECTORS } from '../../server/lsp/language/documents/documentDiagnostics';
+import { MAX_QUERIES_WITH_LENSES as MAX_QUERIES } from '../../server/lsp/language/queryFiles/queryLenses';
+import { MAX_WITH_LENSES as MAX_SELECTORS } from '../../server/lsp/language/features/selectorFeatures';
+import {
+  MAX_DELAY_MS,
+  MIN_DELAY_MS,
+} from '../../server/lsp/language/documents/diagnosticsPublisher';
 import { MAX_NAMESPACES } from '../../server/engine/sources/source';
 import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
 import { MAX_SHOWN_CHANGES } from '../../server/protocol/messages/historyParams';
@@ -50,7 +53,7 @@ import { MAX_YAML_DEPTH } from '../../server/engine/kube/decode/yamlDepth';
 import { MAX_CRDS } from '../../server/engine/lists/targets/definitions';
 import { MAX_OVERLAYS } from '../../server/selectors/language/kustomize/overlays';
 import { MAX_FOLDERS } from '../../server/selectors/language/kustomize/kustomizeContext';
-import { WORKSPACE_LIMITS } from '../../server/lsp/language/workspaceFiles';
+import { WORKSPACE_LIMITS } from '../../server/lsp/language/workspace/workspaceFiles';
 import { CHART_LIMITS } from '../../server/selectors/helm/model';
 import { COPY_LIMITS } from '../../server/cli/lint/base/revisionCopy';
 import { binarySize, count, table, type Row } from './markdown';

@@ -4,7 +4,7 @@ import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { productVersion } from '#common/process/productVersion';
 import { surviveClosedTerminal } from '#common/process/surviveClosedTerminal';
 import { demoStarter } from './connections/demoProcess';
-import { startEarly, workerStarter } from './language/workerThread';
+import { startEarly, workerStarter } from './language/worker/workerThread';
 
 /** The exit code after a crash, so that the client restarts the server. */
 const CRASHED = 70;

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspaceFiles';
+import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspace/workspaceFiles';
 import { customDefinitions } from '#selectors/language/manifest/fields/customDefinitions';
 import { useServer } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';

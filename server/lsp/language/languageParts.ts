@@ -7,9 +7,9 @@ import type { Editor } from '../editor/editor';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { StartProgress } from '../editor/progress';
 import type { Permissions } from '../requests/standalone';
-import type { CompletionParts } from './completion';
-import type { WorkspaceObjects } from './workspaceObjects';
-import type { After } from './documentWorker';
+import type { CompletionParts } from './features/completion';
+import type { WorkspaceObjects } from './workspace/workspaceObjects';
+import type { After } from './worker/documentWorker';
 
 export interface LanguageParts
   extends Permissions, Omit<CompletionParts, 'analyses' | 'readWorkspace'> {

@@ -8,14 +8,19 @@ import type {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import type { HoverOther } from '../hover';
-import { asSnippet } from './asSnippet';
-import type { WorkspaceChecks } from './checkWorkspace';
-import { ACTION_KINDS, codeActions } from './codeActions';
-import { complete, TRIGGERS, waitForWorkspace } from './completion';
-import { queryLenses } from './queryLenses';
-import { documentSymbols, foldingRanges, formatting, semanticTokens } from './queryFeatures';
-import { MatchCounts } from './matchCounts';
+import type { HoverOther } from './features/hover';
+import { asSnippet } from './features/asSnippet';
+import type { WorkspaceChecks } from './workspace/checkWorkspace';
+import { ACTION_KINDS, codeActions } from './features/codeActions';
+import { complete, TRIGGERS, waitForWorkspace } from './features/completion';
+import { queryLenses } from './queryFiles/queryLenses';
+import {
+  documentSymbols,
+  foldingRanges,
+  formatting,
+  semanticTokens,
+} from './queryFiles/queryFeatures';
+import { MatchCounts } from './cluster/matchCounts';
 import {
   chartLens,
   clusterLens,
@@ -23,9 +28,9 @@ import {
   selectorInlayHints,
   selectorLenses,
   WAIT_MS,
-} from './selectorFeatures';
-import { goToSelected } from './goToSelected';
-import { hoverLabel, labelReferences } from './labelReferences';
+} from './features/selectorFeatures';
+import { goToSelected } from './features/goToSelected';
+import { hoverLabel, labelReferences } from './features/labelReferences';
 import type { LanguageParts, Workspace } from './languageParts';
 import { startChecks } from './startChecks';
 

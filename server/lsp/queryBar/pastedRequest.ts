@@ -16,9 +16,9 @@ import {
 import type { QueryClient } from '#protocol/queries/queryToExplain';
 import { selectionText } from '#protocol/wording/queryText';
 import type { Router } from '../requests/router';
-import type { DocumentWorker, HeldDocument } from '../language/documentWorker';
+import type { DocumentWorker, HeldDocument } from '../language/worker/documentWorker';
 import { fileContextOf } from '../queries/fileContext';
-import { fileRequestOf } from '../language/fileQueries';
+import { fileRequestOf } from '../language/queryFiles/fileQueries';
 import { isError, type Diagnostic } from '#selectors/language/diagnostics';
 import type { Query } from '#selectors/language/query/model';
 import { mentionsList } from '#selectors/language/query/scriptLines';

@@ -38,7 +38,7 @@ import {
   untilCursor,
   usesWorkspace,
   waitForWorkspace,
-} from '../language/completion';
+} from '../language/features/completion';
 import { moveToFields } from './moveToFields';
 import type { Workspace } from '../language/languageParts';
 

@@ -13,7 +13,7 @@ import {
 } from 'vscode-jsonrpc/node';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { demoStarter } from '#lsp/connections/demoProcess';
-import { workerStarter } from '#lsp/language/workerThread';
+import { workerStarter } from '#lsp/language/worker/workerThread';
 import type { WithHandle } from '#protocol/messages/handle';
 import type { Failure } from '#protocol/messages/errors';
 import type {

@@ -5,7 +5,7 @@ import { CancellationToken } from 'vscode-languageserver/node';
 import { buildProgram } from '#cli/args/parse';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
-import type { DocumentWorker, HeldDocument } from '#lsp/language/documentWorker';
+import type { DocumentWorker, HeldDocument } from '#lsp/language/worker/documentWorker';
 import { registerPastedRequest } from '#lsp/queryBar/pastedRequest';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
 import { createRouter } from '#lsp/requests/router';

@@ -7,7 +7,7 @@ import { checkFile } from '#selectors/checks/checkFile';
 import { findSelected } from '#selectors/language/across/checkAcross';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { openDocument } from '#selectors/language/openDocument';
-import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
+import { WorkspaceObjects } from '#lsp/language/workspace/workspaceObjects';
 import { codes, lint, withOverlay, type Files } from '#test/lint/overlayTrees';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';

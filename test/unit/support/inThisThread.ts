@@ -1,4 +1,4 @@
-import type { StartThread } from '#lsp/language/documentWorker';
+import type { StartThread } from '#lsp/language/worker/documentWorker';
 import { openDocument } from '#selectors/language/openDocument';
 import { RequestHandler } from '#selectors/language/worker/requestHandler';
 

@@ -1,7 +1,7 @@
 /** What typing in a document reads from etcd. */
 import { expect, it, vi } from 'vitest';
-import { MatchCounts } from '#lsp/language/matchCounts';
-import { selectorLenses } from '#lsp/language/selectorFeatures';
+import { MatchCounts } from '#lsp/language/cluster/matchCounts';
+import { selectorLenses } from '#lsp/language/features/selectorFeatures';
 import { scriptedError } from '#test/etcd/scriptedEtcd';
 import { change, documentOf, inProcessWorker } from '../language/support';
 import { putPods, ready, rig } from './support';

@@ -1,11 +1,11 @@
 /** Fake timers, documents and workers for the language tests. */
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { DiagnosticsPublisher } from '#lsp/language/diagnosticsPublisher';
+import { DiagnosticsPublisher } from '#lsp/language/documents/diagnosticsPublisher';
 import type { Severities } from '#selectors/language/diagnostics';
-import { MatchCounts } from '#lsp/language/matchCounts';
-import { AnalysisCache } from '#lsp/language/analysisCache';
-import { DocumentWorker, type StartThread } from '#lsp/language/documentWorker';
+import { MatchCounts } from '#lsp/language/cluster/matchCounts';
+import { AnalysisCache } from '#lsp/language/documents/analysisCache';
+import { DocumentWorker, type StartThread } from '#lsp/language/worker/documentWorker';
 import { RequestHandler } from '#selectors/language/worker/requestHandler';
 import type { ToWorker } from '#selectors/language/worker/messages';
 import { openDocument } from '#selectors/language/openDocument';

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { checkFile } from '#selectors/checks/checkFile';
 import { summarizeFile } from '#selectors/language/manifest/summaries/summarizeFile';
-import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
+import { WorkspaceObjects } from '#lsp/language/workspace/workspaceObjects';
 import { analyseYaml } from './support';
 
 it.each([
