@@ -13,7 +13,7 @@ import {
   MIN_DELAY_MS,
 } from '../../server/lsp/language/documents/diagnosticsPublisher';
 import { MAX_NAMESPACES } from '../../server/engine/sources/source';
-import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
+import { MAX_CELL_LENGTH } from '../../server/protocol/rows/columns';
 import { MAX_SHOWN_CHANGES } from '../../server/protocol/messages/historyParams';
 import { MAX_CLIENT_LISTS } from '../../server/protocol/messages/serve';
 import { MAX_KEPT_ROWS } from '../../server/protocol/queries/panelList';

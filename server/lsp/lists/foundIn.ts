@@ -3,7 +3,7 @@ import type { PreparedList } from '#engine/lists/prepare';
 import type { StoredValue } from '#engine/lists/targets/target';
 import type { ListRow } from '#protocol/model';
 import type { ListItem } from '#engine/store/interfaces';
-import { MAX_CELL_LENGTH } from './rows';
+import { MAX_CELL_LENGTH } from '#protocol/rows/columns';
 
 /** If the list is a search, names the field in which the row's object has the text. */
 export function withFoundIn(

@@ -17,13 +17,11 @@ import type { ListItem } from '#engine/store/interfaces';
 import { storageCells } from '#engine/lists/targets/storedForm';
 import type { StoredValue, ListTarget } from '#engine/lists/targets/target';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
+import { MAX_CELL_LENGTH } from '#protocol/rows/columns';
 import { leadsToPods } from '../objects/objectLinks';
 
 /** The table cells of an object. */
 export type CellReader = (object: StoredObject) => RowCells;
-
-/** Longer cells would not fit on a screen. */
-export const MAX_CELL_LENGTH = 1000;
 
 const kindColumn: TableColumns = { headers: ['KIND'], cells: ({ kind }) => [kind] };
 

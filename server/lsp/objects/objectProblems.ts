@@ -5,7 +5,7 @@ import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { readDeletion, tallyDeletions } from '#engine/sources/deletionTally';
 import type { ObjectProblem } from '#protocol/messages/links';
 import { deletionSentences } from '#protocol/wording/deletionText';
-import { MAX_CELL_LENGTH } from '../lists/rows';
+import { MAX_CELL_LENGTH } from '#protocol/rows/columns';
 
 const MAX_PROBLEMS = 20;
 

@@ -18,7 +18,7 @@ import { selectionText } from '#protocol/wording/queryText';
 import type { Router } from '../requests/router';
 import type { DocumentWorker, HeldDocument } from '../language/worker/documentWorker';
 import { fileContextOf } from '../queries/fileContext';
-import { fileRequestOf } from '../language/queryFiles/fileQueries';
+import { fileRequestOf } from '../queries/fileRequest';
 import { isError, type Diagnostic } from '#selectors/language/diagnostics';
 import type { Query } from '#selectors/language/query/model';
 import { mentionsList } from '#selectors/language/query/scriptLines';

@@ -1,7 +1,7 @@
 /** Finds the request that a continue token came with. A token holds neither its selector nor its limit. */
 import type { FoundToken } from '#selectors/language/continueTokens';
 import type { ListQuery } from '#protocol/model';
-import { fileRequestOf } from '../language/queryFiles/fileQueries';
+import { fileRequestOf } from '../queries/fileRequest';
 
 /** Longer texts are not parsed as a whole, since that would block the language server. */
 const MAX_REQUEST_LENGTH = 32 * 1024;

@@ -7,6 +7,9 @@ import type { ColumnChoice, ListColumns, ListRow } from '../model';
 import { byCell, byDigits, byText, byTextAndNumbers, isTimeColumn } from './cellOrder';
 import { cellState, type CellState } from './cellStates';
 
+/** Longer cells would not fit on a screen. */
+export const MAX_CELL_LENGTH = 1000;
+
 export type CompareRows = (a: ListRow, b: ListRow) => number;
 
 export interface GridColumn {

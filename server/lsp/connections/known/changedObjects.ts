@@ -15,7 +15,7 @@ import type { ShownForm } from '#engine/sources/shownForm';
 import type { ListParams, ListQuery, SeenChange } from '#protocol/model';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import { fieldsText, writerText, type FieldChange } from '#protocol/reports/history';
-import { MAX_CELL_LENGTH } from '../../lists/rows';
+import { MAX_CELL_LENGTH } from '#protocol/rows/columns';
 
 /** For all lists together. */
 const MAX_KEPT_MB = 64;

@@ -24,7 +24,7 @@ import type { HoverDocuments, HoverOther } from '../features/hover';
 import type { Router } from '../../requests/router';
 import type { DocumentWorker } from '../worker/documentWorker';
 import { fileContextOf } from '../../queries/fileContext';
-import { fileRequestOf, knownMatch } from './fileQueries';
+import { fileRequestOf, knownMatch } from '../../queries/fileRequest';
 import { currentResult, hoverAt } from './queryFeatures';
 import { isError } from '#selectors/language/diagnostics';
 import { contains } from '#common/sourceText/span';

@@ -1,13 +1,11 @@
 /** The queries of an open document, for the extension to run. */
 import type { TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { readFilters } from '#common/text/listFilters';
-import type { Query, QueryRequest } from '#selectors/language/query/model';
-import { hasLimit } from '#selectors/language/query/paging';
+import type { Query } from '#selectors/language/query/model';
 import { requestHeading } from '#selectors/language/query/requestHeading';
-import type { ListQuery } from '#protocol/model';
-import type { FileQueries, FileQuery, FileRequest } from '#protocol/queries/queryFiles';
+import type { FileQueries, FileQuery } from '#protocol/queries/queryFiles';
 import { queryText } from '#protocol/wording/queryText';
+import { fileRequestOf } from '../../queries/fileRequest';
 import type { Router } from '../../requests/router';
 import type { DocumentWorker } from '../worker/documentWorker';
 import { fileContextOf } from '../../queries/fileContext';
@@ -59,29 +57,4 @@ function fileQueryOf(document: TextDocument, query: Query): FileQuery {
     ...(stopReason && { stopReason }),
     ...(query.warnings && { warnings: query.warnings }),
   };
-}
-
-/** A request's `resourceVersionMatch`. Undefined for one that an API server refuses and the panel cannot show. */
-export const knownMatch = (request: QueryRequest): ListQuery['resourceVersionMatch'] | undefined =>
-  (['', 'Exact', 'NotOlderThan'] as const).find((known) => known === request.resourceVersionMatch);
-
-/** Converts a parsed request into one that can run. Its remarks stay behind, since queries are compared member by member. */
-export function fileRequestOf(request: QueryRequest): FileRequest {
-  const { continue: from, paging, limit, named, mayBeMissing } = request;
-  const { cluster, usesContextNamespace } = request;
-  const query: ListQuery = {
-    resource: request.resource,
-    namespace: request.namespace,
-    ...readFilters((name) => request[name]),
-    limit: hasLimit(limit) ? limit : '',
-    resourceVersion: request.resourceVersion,
-    resourceVersionMatch: knownMatch(request) ?? '',
-    continueToken: from.kind === 'token' ? from.token : '',
-    readMode: request.readMode,
-    skipUnreadable: request.skipUnreadable,
-    ...(named && !mayBeMissing ? { named } : {}),
-  };
-  const continueOf = from.kind === 'query' ? from.index : null;
-  const namespace = usesContextNamespace && { usesContextNamespace };
-  return { query, continueOf, follow: paging === 'toEnd', ...cluster, ...namespace };
 }

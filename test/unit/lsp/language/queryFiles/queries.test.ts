@@ -4,7 +4,7 @@ import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed';
 import type { ListQuery } from '#protocol/model';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { QueryFile } from '#selectors/language/query/queryFile';
-import { fileRequestOf } from '#lsp/language/queryFiles/fileQueries';
+import { fileRequestOf } from '#lsp/queries/fileRequest';
 import { encodeEnvelope } from '#test/objects/encode';
 import { connectTo, query, refusalOf, startClient, type Client } from '#test/processes/lspClient';
 import { bySize } from '#test/testSize';

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { LastRuns } from '#client/queries/lastRuns';
-import { fileQueries, fileRequestOf } from '#lsp/language/queryFiles/fileQueries';
+import { fileRequestOf } from '#lsp/queries/fileRequest';
+import { fileQueries } from '#lsp/language/queryFiles/fileQueries';
 import { MAX_QUERIES_WITH_LENSES, queryLenses } from '#lsp/language/queryFiles/queryLenses';
 import { query } from '../../../client/support';
 import { inProcessWorker } from '../support';
