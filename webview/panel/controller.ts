@@ -89,7 +89,7 @@ export class Controller {
 
   /** Refreshes the check, the token and Explain after the connection or the query changes. */
   private refreshAfterChange(state: PanelState, previous: PanelState): void {
-    const isOther = state.connectionNumber !== previous.connectionNumber;
+    const isOther = state.connectionChanges !== previous.connectionChanges;
     const isRefreshed = countRefreshes(state.status) > countRefreshes(previous.status);
     const { resource, namespace } = previous.query;
     if (previous.run && !state.run) this.watcher.stop();

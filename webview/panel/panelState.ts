@@ -89,5 +89,5 @@ export interface PanelState {
   /** The keys of a pasted `-L`, and the query that they came with. They are never stored. */
   readonly pastedLabels: { readonly query: ListQuery; readonly keys: readonly string[] } | null;
   /** Increases whenever the connection changes, so that stale responses can be dropped. */
-  readonly connectionNumber: number;
+  readonly connectionChanges: number;
 }

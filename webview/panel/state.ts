@@ -130,7 +130,7 @@ export function initialState(saved?: SavedState): PanelState {
     watchCaches: [],
     columnChoices: {},
     pastedLabels: null,
-    connectionNumber: 0,
+    connectionChanges: 0,
   };
 }
 
@@ -500,7 +500,7 @@ function afterStatus(before: PanelState, status: ConnectionStatus): PanelState {
   const stored = same
     ? {}
     : {
-        connectionNumber: state.connectionNumber + 1,
+        connectionChanges: state.connectionChanges + 1,
         ...queryForSource({ ...state, query: withoutOldPosition(before, status) }, status),
         trail: [],
         unmatched: [],

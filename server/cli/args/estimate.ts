@@ -7,7 +7,7 @@ import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
 import { usageError } from '../exit';
 import { parseCount, parseSize } from './quantities';
 import { givenFlags, text, toggle, type Given } from './flags';
-import type { CostPlan } from './plan';
+import type { EstimateInput } from './plan';
 
 const FIGURE_FLAGS = {
   keys: text('--keys <n>', 'Number of keys to read through'),
@@ -32,7 +32,7 @@ export const ESTIMATE_FLAGS = {
 
 type EstimateFlags = Given<typeof ESTIMATE_FLAGS>;
 
-export function costPlan(given: EstimateFlags): CostPlan {
+export function estimateInput(given: EstimateFlags): EstimateInput {
   const { keys, measure } = given;
   const found = givenFlags(FIGURE_FLAGS, given)[0]?.name;
   if (measure === true) {

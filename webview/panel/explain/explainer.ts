@@ -35,7 +35,7 @@ import type { PanelState } from '../panelState';
 interface Subject {
   readonly query: ListQuery;
   readonly given: GivenCost;
-  readonly connectionNumber: number;
+  readonly connectionChanges: number;
   readonly inFile: FileContext | undefined;
   readonly inLog: RequestInLog | undefined;
   readonly run: ExplainParams['run'];
@@ -175,14 +175,14 @@ export class Explainer {
   }
 
   private subjectOf(state: PanelState): Subject {
-    const { query, explain, connectionNumber } = state;
+    const { query, explain, connectionChanges } = state;
     const opened = this.stillOpened(state);
     const { inFile = this.senderContext(query), inLog } = opened ?? {};
     const shown = opened && hasNewerRun(opened, state) ? undefined : runOf(state);
 
     // An earlier run may be of another cluster than the log.
     const run = inLog ? undefined : (shown ?? (opened && runInFile(opened, state)));
-    return { query, given: explain.given, connectionNumber, inFile, inLog, run };
+    return { query, given: explain.given, connectionChanges, inFile, inLog, run };
   }
 
   private stillOpened({ query, run }: PanelState): QueryToExplain | undefined {
@@ -334,7 +334,7 @@ const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
   JSON.stringify(a?.given) === JSON.stringify(b?.given);
 
 function isSame(a: Subject, b: Subject): boolean {
-  const isOfSame = a.given === b.given && a.connectionNumber === b.connectionNumber;
+  const isOfSame = a.given === b.given && a.connectionChanges === b.connectionChanges;
   const isFromSame = a.inFile === b.inFile && a.inLog === b.inLog;
   return isOfSame && isFromSame && sameRun(a.run, b.run) && sameQuery(a.query, b.query);
 }

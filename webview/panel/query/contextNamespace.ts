@@ -7,7 +7,7 @@ import type { PanelState } from '../panelState';
 export function followContextNamespace(controller: Controller, rpc: PanelClient): void {
   const { store } = controller;
   store.subscribe((state, previous) => {
-    const { status, query, connectionNumber } = state;
+    const { status, query, connectionChanges } = state;
     const namespace = status.state === 'connected' ? status.contextNamespace : undefined;
     if (namespace === undefined || !isNewContext(state, previous)) return;
 
@@ -18,7 +18,7 @@ export function followContextNamespace(controller: Controller, rpc: PanelClient)
     rpc.call('namespaces', { handle: takeHandle(status) }).then(
       (names) => {
         const now = store.state;
-        const isUnchanged = now.query === query && now.connectionNumber === connectionNumber;
+        const isUnchanged = now.query === query && now.connectionChanges === connectionChanges;
         if (names.length === 0 && isUnchanged) controller.form.edit({ namespace });
       },
       () => undefined,
@@ -31,5 +31,5 @@ function isNewContext(state: PanelState, previous: PanelState | null): boolean {
   if (!previous?.ready) return state.ready && state.example !== 'userNamespace';
 
   // A pasted command or an earlier run was written for this context.
-  return state.connectionNumber !== previous.connectionNumber && previous.intended === null;
+  return state.connectionChanges !== previous.connectionChanges && previous.intended === null;
 }

@@ -45,14 +45,14 @@ export class NameSuggestions {
    */
   async offer(what: NameKind, entered: boolean): Promise<void> {
     const { store } = this;
-    const { connectionNumber, status } = store.state;
+    const { connectionChanges, status } = store.state;
     const last = this.lastRead(what);
     if (last && !this.isDue(last, entered)) return;
     if (what === 'namespaces' && status.state !== 'connected') return;
 
     const read: NameRead = { source: this.source, at: Date.now(), state: 'reading' };
     this.reads.set(what, read);
-    const current = (): boolean => store.state.connectionNumber === connectionNumber;
+    const current = (): boolean => store.state.connectionChanges === connectionChanges;
     try {
       // The names that the user has are better than a part of the new ones.
       if (what === 'resources') await this.readResources(current, !last || last.state === 'failed');
@@ -68,8 +68,8 @@ export class NameSuggestions {
   }
 
   private get source(): string {
-    const { connectionNumber, status } = this.store.state;
-    return [connectionNumber, countRefreshes(status)].join();
+    const { connectionChanges, status } = this.store.state;
+    return [connectionChanges, countRefreshes(status)].join();
   }
 
   /** Undefined after a Refresh or on another connection. */
@@ -116,7 +116,9 @@ export class NameSuggestions {
 
   showSoFar(soFar: readonly ResourceEntry[]): void {
     const { store, reading } = this;
-    if (reading === store.state.connectionNumber) store.dispatch({ type: 'resourcesSoFar', soFar });
+    if (reading === store.state.connectionChanges) {
+      store.dispatch({ type: 'resourcesSoFar', soFar });
+    }
   }
 
   /** Empty if the keys cannot be read. */
@@ -128,7 +130,7 @@ export class NameSuggestions {
 
   private async readResources(current: () => boolean, showsSoFar: boolean): Promise<void> {
     const { store, rpc } = this;
-    if (showsSoFar) this.reading = store.state.connectionNumber;
+    if (showsSoFar) this.reading = store.state.connectionChanges;
     const resources = await rpc.call('resources', null).finally(() => {
       if (!current()) return;
 

@@ -57,11 +57,11 @@ export class Trail {
   /** Reads the row's object, since a row has neither its selector nor its owner. */
   async follow(name: LinkName, object: PanelRequests['links']['params']): Promise<void> {
     const { store } = this;
-    const { run, connectionNumber } = store.state;
+    const { run, connectionChanges } = store.state;
     const jobs = name === 'pods' && { jobsAt: this.linkedRevision() };
     const links = await attempt(store, () => this.rpc.call('links', { ...object, ...jobs }));
     const hasMovedOn =
-      store.state.run?.query !== run?.query || store.state.connectionNumber !== connectionNumber;
+      store.state.run?.query !== run?.query || store.state.connectionChanges !== connectionChanges;
     if (links && !hasMovedOn) this.followLink(name, links);
   }
 

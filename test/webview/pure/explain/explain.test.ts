@@ -232,7 +232,7 @@ describe('the Explain tab', () => {
     store.dispatch({ type: 'tab', tab: 'rows' });
     store.show();
     await host.tell('status', data.connected('other', false, 7));
-    await waitFor(() => store.state.connectionNumber > 0);
+    await waitFor(() => store.state.connectionChanges > 0);
     store.show();
     expect(asked()).toHaveLength(2);
     open(store);

@@ -15,12 +15,12 @@ export function useKeySuggestions(
   { state, controller }: ViewProps,
   typed: string,
 ): () => Suggestion[] {
-  const { status, resources, connectionNumber } = state;
+  const { status, resources, connectionChanges } = state;
   const [found, setFound] = useState<{ id: string; entries: readonly KeyEntry[] }>();
   const asked = useRef('');
   const text = withoutQuotes(typed);
   const level = text.slice(0, text.lastIndexOf('/') + 1);
-  const id = `${connectionNumber} ${level}`;
+  const id = `${connectionChanges} ${level}`;
 
   // An etcd that stores no Kubernetes resource can only be listed by its keys.
   const isPlainEtcd = resources.length > 0 && !resources.some(({ stored }) => stored);

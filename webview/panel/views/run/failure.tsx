@@ -92,9 +92,9 @@ export function encryptionActions(controller: Controller, run: Run): readonly Ac
   if (source?.kind !== 'snapshot' || isElsewhere(run, store.state.status)) return [];
 
   const ask = async (): Promise<void> => {
-    const before = store.state.connectionNumber;
+    const before = store.state.connectionChanges;
     await controller.connect({ source, asksForKeys: true });
-    if (store.state.connectionNumber !== before) lists.startAgain();
+    if (store.state.connectionChanges !== before) lists.startAgain();
   };
 
   return [{ text: 'Choose EncryptionConfiguration…', act: () => void ask() }];
