@@ -9,7 +9,10 @@ export const FLOORS = {
   'server/recover': 97,
   'server/lsp/tokens': 94,
   'server/lsp/lists': 93,
+  'server/lsp/objects': 93,
+  'server/lsp/queries': 93,
   'server/lsp/connections': 91,
+  'server/lsp/connecting': 91,
 };
 
 /** Of the other projects of `npm test`, `smoke` runs `dist/`, and `page` tests the webview. */
