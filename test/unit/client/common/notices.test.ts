@@ -171,6 +171,7 @@ it('the extension shows messages only through the notices module', () => {
     'language/pickGap.ts',
     'metrics/choice.ts',
     'objects/showRecovery.ts',
+    'panel/workbench.ts',
     'terminal/kubectlTerminal.ts',
   ]);
 });
