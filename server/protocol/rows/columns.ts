@@ -191,11 +191,14 @@ export const isLabelColumn = (id: string): boolean => id.startsWith(LABEL_PREFIX
 
 export const labelTitle = (key: string): string => cellText(LABEL_PREFIX + key);
 
-/** The column of one label. A missing label is `<none>`, which no valid value can be, and sorts last. */
+/** The cell of a missing label. No valid value has this text. */
+export const NO_LABEL = '<none>';
+
+/** The column of one label. A missing label sorts last. */
 export function labelColumn(key: string): GridColumn & { readonly compare: CompareRows } {
   const valueIn = ({ labels }: ListRow): string | undefined =>
     labels.find(([name]) => name === key)?.[1];
-  const copy = (row: ListRow): string => valueIn(row) ?? '<none>';
+  const copy = (row: ListRow): string => valueIn(row) ?? NO_LABEL;
   return {
     id: LABEL_PREFIX + key,
     title: labelTitle(key),

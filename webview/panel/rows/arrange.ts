@@ -4,14 +4,25 @@
  */
 import type { GridSort, ListRow } from '#protocol/model';
 import { hasState, isStateWord } from '#protocol/rows/cellStates';
-import { columnOrder, searchedText, type CompareRows } from '#protocol/rows/columns';
+import { columnOrder, NO_LABEL, searchedText, type CompareRows } from '#protocol/rows/columns';
 
 export const compareOf = ({ column, cell }: GridSort): CompareRows => columnOrder(column, cell);
 
+/** The columns that the filter searches only while they are shown. */
+export interface OptionalColumns {
+  readonly showsValues?: boolean;
+  readonly labelKeys?: readonly string[];
+}
+
 /** Whether the row has each word of the filter, and no `!word`, without regard to case. */
-export function matchesFilter(row: ListRow, lowerCaseText: string, withValues: boolean): boolean {
+export function matchesFilter(
+  row: ListRow,
+  lowerCaseText: string,
+  { showsValues = false, labelKeys = [] }: OptionalColumns,
+): boolean {
   const { cells = [] } = row;
-  const text = searchedText(row, withValues).toLowerCase();
+  const lacksLabel = labelKeys.some((key) => !row.labels.some(([name]) => name === key));
+  const text = `${searchedText(row, showsValues)} ${lacksLabel ? NO_LABEL : ''}`.toLowerCase();
   return lowerCaseText.split(/\s+/).every((word) => {
     // The word after it is not typed yet.
     if (word === '!') return true;
@@ -36,7 +47,7 @@ export function* arrange(
   rows: readonly ListRow[],
   filter: string,
   sort: GridSort | null,
-  withValues = false,
+  columns: OptionalColumns = {},
 ): Generator<void, Uint32Array | null> {
   if (filter === '' && !sort) return null;
 
@@ -44,7 +55,7 @@ export function* arrange(
   const kept = new Uint32Array(rows.length);
   let count = 0;
   for (const [index, row] of rows.entries()) {
-    if (text === '' || matchesFilter(row, text, withValues)) kept[count++] = index;
+    if (text === '' || matchesFilter(row, text, columns)) kept[count++] = index;
     if (index % step === step - 1) yield;
   }
 

@@ -1,6 +1,6 @@
 /** Maps grid positions to rows, and to dividers between revisions. */
 import type { GridSort, ListRow } from '#protocol/model';
-import { arrange, compareOf, matchesFilter } from './arrange';
+import { arrange, compareOf, matchesFilter, type OptionalColumns } from './arrange';
 import type { Run } from '../run/run';
 import type { WatchedRow } from '../watch/watchState';
 
@@ -27,7 +27,7 @@ export class RowModel {
   /** Sorted rows mix the snapshots; a mark in the row then tells them apart. */
   private divided = true;
 
-  constructor(private readonly showsValues: () => boolean = () => false) {}
+  constructor(private readonly columns: () => OptionalColumns = () => ({})) {}
 
   clear(): void {
     this.rows.length = 0;
@@ -40,14 +40,14 @@ export class RowModel {
   append(chunk: readonly ListRow[], filter: string): void {
     const from = this.rows.length;
     for (const row of chunk) this.rows.push(row);
-    if (this.order) this.order = joined(this.order, this.rows, from, filter, this.showsValues());
+    if (this.order) this.order = joined(this.order, this.rows, from, filter, this.columns());
   }
 
   /** Takes the rows of a watch. Sorts and filters only the changed ones, and returns them. */
   replace(rows: readonly ListRow[], filter: string, sort: GridSort | null): ListRow[] {
     const known = new Set(this.rows);
     const changed = rows.filter((row) => !known.has(row));
-    const work = arrange(changed, filter, sort, this.showsValues());
+    const work = arrange(changed, filter, sort, this.columns());
     let step = work.next();
     while (!step.done) step = work.next();
     const added = step.value && [...step.value].flatMap((index) => changed[index] ?? []);
@@ -65,7 +65,7 @@ export class RowModel {
 
   /** @param covered Rows that the order was made from; later ones are appended. */
   setOrder(order: Uint32Array | null, covered: number, filter: string, divided: boolean): void {
-    this.order = order && joined(order, this.rows, covered, filter, this.showsValues());
+    this.order = order && joined(order, this.rows, covered, filter, this.columns());
     this.divided = divided;
     this.placeDividers();
   }
@@ -162,13 +162,13 @@ function joined(
   rows: readonly ListRow[],
   from: number,
   filter: string,
-  withValues: boolean,
+  columns: OptionalColumns,
 ): Uint32Array {
   const text = filter.toLowerCase();
   const more: number[] = [];
   for (let index = from; index < rows.length; index++) {
     const row = rows[index];
-    if (row && (text === '' || matchesFilter(row, text, withValues))) more.push(index);
+    if (row && (text === '' || matchesFilter(row, text, columns))) more.push(index);
   }
 
   if (more.length === 0) return order;

@@ -172,7 +172,7 @@ describe('the columns of a list', () => {
 
   it('filters by no cell that is only <none>', () => {
     const matches = (cell: string, filter: string) =>
-      matchesFilter(data.row(0, { cells: ['Running', cell] }), filter, false);
+      matchesFilter(data.row(0, { cells: ['Running', cell] }), filter, {});
     expect([matches('<none>', 'none'), matches('<none>', '!none')]).toEqual([false, true]);
     expect([matches('None', 'none'), matches('was <none>', 'none')]).toEqual([true, true]);
   });
@@ -232,4 +232,14 @@ describe('a cell that is an age', () => {
     const compare = compareOf({ column: lastSeen.id, cell: 0, descending: false });
     expect([unknown, older, newer].toSorted(compare)).toEqual([newer, older, unknown]);
   });
+});
+
+it.each([
+  ['<none>', ['tier'], true],
+  ['!<none>', ['app', 'tier'], false],
+  ['<none>', ['app'], false],
+  ['<none>', [], false],
+])('filters by %s in the label columns %j: %s', (filter, labelKeys, isShown) => {
+  const row = data.row(0, { cells: [], labels: [['app', '']] });
+  expect(matchesFilter(row, filter, { labelKeys })).toBe(isShown);
 });

@@ -41,7 +41,7 @@ it.each<[string, GridSort | null]>([
 });
 
 it.each([false, true])('filters later rows by value only if values are shown: %s', (isShown) => {
-  const model = new RowModel(() => isShown);
+  const model = new RowModel(() => ({ showsValues: isShown }));
   model.replace([row(1, { value: 'hunter2' })], 'hunter', null);
   model.append([row(2, { value: 'hunter3' })], 'hunter');
   expect(model.rowCount).toBe(isShown ? 2 : 0);

@@ -32,7 +32,7 @@ export interface Point {
 /** Builds its own elements, and reuses them while 20,000 rows scroll by. `Results` shows it. */
 export class Grid {
   readonly element: HTMLElement;
-  readonly model = new RowModel(() => this.columns.showsValues);
+  readonly model = new RowModel(() => this.columns);
   readonly keys: GridKeys;
   readonly columns: GridColumns;
   filter = '';
@@ -127,8 +127,12 @@ export class Grid {
   update(state: PanelState): void {
     const { run, view, watch, tab } = state;
     if (run && tab === 'rows') this.rows ??= this.createRows();
+    const { labelKeys } = this.columns;
     this.columns.update(state);
-    const isOtherView = this.takeView(view);
+
+    // The filter finds a missing label only while its column is shown.
+    const searchesOtherLabels = this.filter !== '' && labelKeys !== this.columns.labelKeys;
+    const isOtherView = this.takeView(view) || searchesOtherLabels;
     if (run === this.run && watch === this.watch && !isOtherView) return;
 
     this.watch = watch;
@@ -310,7 +314,7 @@ export class Grid {
     const number = ++this.arranging;
     const covered = this.model.rows.length;
     const { filter, sort } = this;
-    const work = arrange(this.model.rows.slice(), filter, sort, this.columns.showsValues);
+    const work = arrange(this.model.rows.slice(), filter, sort, this.columns);
     const go = (): void => {
       if (number !== this.arranging) return;
 

@@ -43,7 +43,7 @@ export class GridColumns {
   showsValues = false;
   private readonly textWidth: TextWidth;
   private all: readonly GridColumn[] = allColumns(null);
-  private labelKeys: readonly string[] = [];
+  labelKeys: readonly string[] = [];
   private labels: readonly GridColumn[] = [];
   private run: Run | null = null;
   private list: ListColumns | null = null;
