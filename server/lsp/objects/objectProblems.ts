@@ -16,11 +16,14 @@ const GOOD_IF_TRUE =
   /(?:Ready|Available|Healthy|Synced|Succeeded|Reconciled|Scheduled|Initialized|Established|Accepted|Programmed|ResolvedRefs|AbleToScale|ScalingActive|DisruptionAllowed)$/;
 const NEGATED = /Not?[A-Z]/;
 
-/** Lists the trouble in an object's status and finalizers, causes before effects. `object` must be masked already. */
-export function objectProblems(object: JsonObject): ObjectProblem[] {
+/**
+ * Lists the trouble in an object's deletion and status, causes before effects. `object` must be masked
+ * already. Without `now`, as for a snapshot, no Pod is past its grace period.
+ */
+export function objectProblems(object: JsonObject, now = -Infinity): ObjectProblem[] {
   const status = valueAt(object, 'status');
   const phase = textAt(status, 'phase');
-  const problems = finalizerProblems(object);
+  const problems: ObjectProblem[] = [];
   if (/^(?:Failed|Error|Degraded|Pending)$/.test(phase) && wordsOf(status) !== '') {
     problems.push({ subject: phase, text: wordsOf(status) });
   }
@@ -30,19 +33,23 @@ export function objectProblems(object: JsonObject): ObjectProblem[] {
     problems.push(...containerProblems(status), ...conditionProblems(status));
   }
 
-  return problems.slice(0, MAX_PROBLEMS).map(({ subject, text }) => ({
+  const quoted = problems.slice(0, MAX_PROBLEMS).map(({ subject, text }) => ({
     subject: plainText(subject),
     text: cellText(truncate(text.replaceAll(/\s+/g, ' '), MAX_CELL_LENGTH)),
   }));
+  return [...deletionProblems(object, now), ...quoted];
 }
 
 const wordsOf = (value: JsonValue | undefined): string =>
   [textAt(value, 'reason'), textAt(value, 'message').trim()].filter(Boolean).join(': ');
 
-function finalizerProblems(object: JsonObject): ObjectProblem[] {
+function deletionProblems(object: JsonObject, now: number): ObjectProblem[] {
+  const isPod = textAt(object, 'kind') === 'Pod' && textAt(object, 'apiVersion') === 'v1';
+  const isOverdue = isPod && Date.parse(textAt(object, 'metadata', 'deletionTimestamp')) <= now;
+
   // A Namespace's conditions are quoted with those of all other kinds.
   const { finalizers = [] } = readDeletion(object) ?? {};
-  const sentences = deletionSentences(tallyDeletions([{ finalizers }]));
+  const sentences = deletionSentences(tallyDeletions([{ finalizers, isOverdue }]));
   return sentences.map((each) => ({ subject: `This object is being deleted. ${each}.`, text: '' }));
 }
 

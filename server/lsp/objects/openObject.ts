@@ -190,7 +190,15 @@ function renderObject(
     // A part of a selector would select too many Pods.
     const links = damage === undefined && { links: objectLinks(value, allKinds) };
     if (params.summaryOnly) {
-      return { title, text: '', warning: '', masked, ...links, problems: objectProblems(value) };
+      const now = connection.source.snapshot ? undefined : connection.clock.now();
+      return {
+        title,
+        text: '',
+        warning: '',
+        masked,
+        ...links,
+        problems: objectProblems(value, now),
+      };
     }
 
     const shown = withoutManagedFields(value);

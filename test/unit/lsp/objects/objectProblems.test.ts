@@ -80,6 +80,25 @@ it('names finalizers only while they hold a deleted object', () => {
   ]);
 });
 
+it('names all finalizers of a deleted object, however long', () => {
+  const finalizers = ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.example.com/slow-cleanup`);
+  const [line] = lines({ metadata: { finalizers, deletionTimestamp: '2026-01-01T00:00:00Z' } });
+  expect(line).toContain(finalizers.join(', '));
+});
+
+it.each([
+  ['v1 Pod', '2026-01-02', true],
+  ['v1 Pod', '2025-12-31', false],
+  ['v1 Pod', undefined, false],
+  ['v1 ConfigMap', '2026-01-02', false],
+  ['a.example/v1 Pod', '2026-01-02', false],
+])('says of a %s on %s that it is past its grace period: %s', (type, day, isOverdue) => {
+  const [apiVersion = '', kind = ''] = type.split(' ');
+  const object = { apiVersion, kind, metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } };
+  const problems = objectProblems(object, day === undefined ? undefined : Date.parse(day));
+  expect(JSON.stringify(problems).includes('past its grace period')).toBe(isOverdue);
+});
+
 it('escapes and shortens what an object says', () => {
   const failed = (message: string) => ({ type: '\u202eFailed', status: 'True', message });
   expect(lines({ status: { conditions: [failed('a\n\u202eb')] } })).toEqual([
