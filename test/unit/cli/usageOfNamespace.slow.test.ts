@@ -133,6 +133,18 @@ describe('Secrets', () => {
     expect((await usage('--top=0')).text).toContain('Helm release cart 19');
   });
 
+  it.each([
+    ['stop after one page of values', [secret('a')], 'more', 1],
+    ['are no failure if there are none', [], '', 0],
+  ])('of a server that ignores the Accept header %s', async (_, items, token, expectedCode) => {
+    const body = { apiVersion: 'v1', kind: 'SecretList', metadata: { continue: token }, items };
+    const { usage, lists } = await cluster(SMALL, answering(/\/secrets\?/, { status: 200, body }));
+    const { text, code } = await usage();
+    expect(lists.filter(({ name }) => name === 'secrets')).toHaveLength(1);
+    expect(text.includes('Failed: secrets (the server sent their values')).toBe(expectedCode === 1);
+    expect(code).toBe(expectedCode);
+  });
+
   it('are not called the largest part if they are all there is', async () => {
     const { usage } = await cluster([secret('a')]);
     expect((await usage()).text).toMatch(

@@ -6,7 +6,7 @@ import type { ListTarget } from '#engine/lists/targets/target';
 import { hasSelector, readOwnPages } from '../../ownPages';
 import type { OpenOptions } from '../../source';
 import { ApiServerStore } from '../apiServerStore';
-import type { ClusterError } from '../client/errors';
+import { ClusterError } from '../client/errors';
 import type { GetPath } from '../client/kubectl';
 import { isCustomGroup } from '../discovery';
 import { metadataOnlyRead } from '../smallReads';
@@ -16,6 +16,10 @@ import { OutageCheck } from './outageCheck';
 
 /** An aggregated server or a conversion webhook that hangs must not hold up the answer for long. */
 const SILENCE_MS = 10_000;
+
+/** A proxy may drop the Accept header that asks for metadata. */
+const SENT_VALUES =
+  'the server sent their values, although only metadata was requested, so no further page was read';
 
 const groupOfPath = (path: string): string => /^\/apis\/([^/]+)/.exec(path)?.[1] ?? '';
 
@@ -64,10 +68,14 @@ export class KindReader {
 
     const most = isChunkSize && limit > 0n ? Number(limit) : Infinity;
     const shape = { resource: kind.name, hasSelector: hasSelector(request), isMetadata: !isWhole };
+    const isOnlyCounted = kind.name === 'secrets' && this.wanted.countsSecrets === true;
     try {
       for await (const page of readOwnPages(store, shape, list.options, most)) {
         this.outages.noteAnswer(kind);
-        if (store.form !== 'metadata') this.wholeObjects += page.items.length;
+        const wholeObjects = store.form === 'metadata' ? 0 : page.items.length;
+        this.wholeObjects += wholeObjects;
+        if (isOnlyCounted && wholeObjects > 0) throw new ClusterError(SENT_VALUES);
+
         yield page;
         if (page.continueToken !== '') await this.outages.requireServer();
       }
