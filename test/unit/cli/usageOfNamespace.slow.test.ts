@@ -67,7 +67,7 @@ describe('what is read', () => {
       secrets: 1,
     });
     expect([total.objects, total.unsizedObjects, read.keys, exact]).toEqual([29, 1, 29, false]);
-    expect(total.averageBytes).toBe(Math.round(total.bytes / 28));
+    expect(total.averageBytes).toBe(Math.round(Number(total.bytes) / 28));
     expect(lists.filter(({ isWhole }) => !isWhole).map(({ name }) => name)).toEqual(['secrets']);
   });
 
@@ -150,6 +150,14 @@ describe('Secrets', () => {
     expect((await usage()).text).toMatch(
       /^The namespace shop has 1 Secret of unknown size\. Only Secrets were found/,
     );
+  });
+});
+
+describe('the total in JSON', () => {
+  it('has unknown sizes if there are only Secrets, and a size of 0 if there is nothing', async () => {
+    const totalOf = async (objects: KubeJson[]) => (await (await cluster(objects)).json()).total;
+    expect(await totalOf([secret('a')])).toMatchObject({ bytes: null, averageBytes: null });
+    expect(await totalOf([])).toMatchObject({ bytes: 0, averageBytes: 0 });
   });
 });
 
