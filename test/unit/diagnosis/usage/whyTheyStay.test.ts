@@ -142,6 +142,14 @@ describe('finished objects', () => {
     expect((await measure(pods, { isNarrowed: false })).titles).toEqual([]);
   });
 
+  it('are counted in every row of the families, so that equal rows read alike', async () => {
+    const stems = ['ash', 'elm', 'fir', 'oak', 'yew', 'box'];
+    const { tables } = await measure(
+      stems.flatMap((stem) => many(3, `jobs/yard/${stem}-`, job('Complete'))),
+    );
+    expect(tables[1]?.rows.map(({ note }) => note)).toEqual(stems.map(() => '3 finished'));
+  });
+
   it('are counted with ~ in a sample, which needs three of them', async () => {
     const sample = (count: number) => measure(many(count, 'pods/yard/step-', pod('Failed'), 60));
     expect((await sample(3)).titles).toEqual(['~180 finished Pods in yard have no owner']);
