@@ -197,8 +197,9 @@ export class UsageSession extends ReportSession<UsageReport> {
   }
 
   private async objectsOf(list: RowList, token: CancellationToken): Promise<OpenedRow['objects']> {
-    // The page of this very row has its largest objects already.
-    if (this.scope?.namespace === list.namespace) return this.report?.objects ?? [];
+    // The page of this very row has its largest objects already. That of a whole namespace may not.
+    const isOwnRow = this.scope?.namespace === list.namespace && this.scope.resource !== '';
+    if (isOwnRow) return this.report?.objects ?? [];
 
     // The page opens the blamed row by itself, and a reload must not read a cluster.
     if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list)) {

@@ -208,7 +208,7 @@ it('allows listing every resource only for the read that its button starts', asy
 describe("a resource's page", () => {
   const scope = { resource: 'configmaps', namespace: 'web' };
 
-  function setupLarge(namespace = scope.namespace) {
+  function setupLarge(namespace = scope.namespace, resource = scope.resource) {
     const server = new FakeServer({
       'etcdList/usage': ({ mayReadLarge }: { mayReadLarge?: boolean }) =>
         mayReadLarge ? usage : { bytesToConfirm: 3e8 },
@@ -217,7 +217,7 @@ describe("a resource's page", () => {
     const connections = { ensureOpen: () => Promise.resolve(handle), nameOf: () => 'prod' };
     const showPage = vi.fn(() => Promise.resolve());
     const session = new UsageSession(
-      { ...source, scope: { ...scope, namespace } },
+      { ...source, scope: { resource, namespace } },
       { lsp, connections, showPage, objects: { open: vi.fn(), compare: vi.fn() } },
       { post: vi.fn(), close: vi.fn() },
     );
@@ -233,6 +233,14 @@ describe("a resource's page", () => {
     expect(session.title).toBe('What fills configmaps in web: prod');
     expect(session.reading?.report).toMatchObject({ opened: [{ objects: usage.objects }] });
     expect(lsp.asked).toHaveLength(2);
+  });
+
+  it("is read to open a row on a namespace's page, which may lack that row's objects", async () => {
+    const { session, lsp } = setupLarge(scope.namespace, '');
+    window.showWarningMessage.mockResolvedValue('Read all');
+    await session.refresh();
+    await session.receive({ kind: 'readObjects', list: scope });
+    expect(lsp.asked.at(-1)).toMatchObject({ params: { scope } });
   });
 
   it.each([
