@@ -11,6 +11,8 @@ export const FLOORS = {
   'server/lsp/lists': 93,
   'server/lsp/objects': 93,
   'server/lsp/queries': 93,
+  'server/lsp/queryBar': 93,
+  'server/lsp/ports': 93,
   'server/lsp/connections': 91,
   'server/lsp/connecting': 91,
 };
