@@ -476,9 +476,9 @@ it('counts a repeat after a closed connection', async () => {
     return undefined;
   });
   const { stderr, code } = await get(PREVIEW);
-  // The last request reads the Namespace, and is no part of the list.
+  // The last request reads the Namespace.
   expect([code, requests.length]).toEqual([0, 19]);
-  expect(stderr).toContain('18 requests to the API server');
+  expect(stderr).toContain('19 requests to the API server');
 });
 
 it('counts a repeat after 429, and drops the warnings of single kinds', async () => {
@@ -490,9 +490,9 @@ it('counts a repeat after 429, and drops the warnings of single kinds', async ()
     return { status: 200, body: { kind: 'PodTemplateList', items: [] }, headers };
   });
   const { stderr, code } = await get(PREVIEW);
-  // The last request reads the Namespace, and is no part of the list.
+  // The last request reads the Namespace.
   expect([code, requests.length]).toEqual([0, 19]);
-  expect(stderr).toContain('18 requests to the API server');
+  expect(stderr).toContain('19 requests to the API server');
   expect(stderr).not.toContain('deprecated');
 });
 

@@ -265,6 +265,7 @@ describe('on etcd', () => {
     ]);
     const { sentences } = (await usage.json(line)).verdict;
     expect(sentences.filter((each) => /CRD|being deleted/.test(each))).toEqual([
+      '1 of the 2 pods is being deleted.',
       '2 of the 2 barges.acme.example are being deleted.',
       'There is no CRD here for crates.acme.example.',
     ]);
