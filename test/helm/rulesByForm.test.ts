@@ -18,6 +18,8 @@ const ONLY_IN_FILES = [
   'version-in-claim',
   'version-in-selector',
   'deprecated',
+  // In a cluster, a Service with a selector has the addresses of its Pods.
+  'selector-with-endpoints',
 ];
 
 /** The manual's examples of these rules are queries, or what Kustomize quotes, or a bare Pod. */
