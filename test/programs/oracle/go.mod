@@ -4,9 +4,9 @@ go 1.27.0
 
 require (
 	github.com/prometheus/client_model v0.6.3
-	go.etcd.io/etcd/api/v3 v3.7.3
-	go.etcd.io/etcd/client/v3 v3.7.3
-	google.golang.org/grpc v1.85.0
+	go.etcd.io/etcd/api/v3 v3.7.5
+	go.etcd.io/etcd/client/v3 v3.7.5
+	google.golang.org/grpc v1.86.0
 	google.golang.org/protobuf v1.36.12
 	k8s.io/api v0.38.0
 	k8s.io/api28 v0.28.15
@@ -14,9 +14,9 @@ require (
 	k8s.io/api31 v0.31.14
 	k8s.io/api33 v0.33.13
 	k8s.io/api34 v0.34.13
-	k8s.io/api35 v0.35.10
-	k8s.io/api36 v0.36.6
-	k8s.io/api37 v0.37.2
+	k8s.io/api35 v0.35.12
+	k8s.io/api36 v0.36.8
+	k8s.io/api37 v0.37.4
 	k8s.io/apiextensions-apiserver v0.38.0
 	k8s.io/apimachinery v0.38.0
 	k8s.io/apiserver v0.38.0
@@ -65,7 +65,7 @@ require (
 	github.com/prometheus/procfs v0.22.0 // indirect
 	github.com/spf13/pflag v1.0.10 // indirect
 	github.com/x448/float16 v0.8.4 // indirect
-	go.etcd.io/etcd/client/pkg/v3 v3.7.3 // indirect
+	go.etcd.io/etcd/client/pkg/v3 v3.7.5 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.2 // indirect
 	go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc v0.73.0 // indirect
 	go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp v0.73.0 // indirect
@@ -82,7 +82,7 @@ require (
 	go.yaml.in/yaml/v2 v2.4.4 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/exp v0.0.0-20261113113407-e3970619a1a4 // indirect
-	golang.org/x/net v0.63.0 // indirect
+	golang.org/x/net v0.64.0 // indirect
 	golang.org/x/oauth2 v0.37.0 // indirect
 	golang.org/x/sys v0.50.0 // indirect
 	golang.org/x/term v0.48.0 // indirect
@@ -108,7 +108,7 @@ replace (
 	k8s.io/api31 => k8s.io/api v0.31.14
 	k8s.io/api33 => k8s.io/api v0.33.13
 	k8s.io/api34 => k8s.io/api v0.34.13
-	k8s.io/api35 => k8s.io/api v0.35.10
-	k8s.io/api36 => k8s.io/api v0.36.6
-	k8s.io/api37 => k8s.io/api v0.37.2
+	k8s.io/api35 => k8s.io/api v0.35.12
+	k8s.io/api36 => k8s.io/api v0.36.8
+	k8s.io/api37 => k8s.io/api v0.37.4
 )
