@@ -15,7 +15,7 @@ describeVSCode([newestVSCode], { name: 'overview', settings, newWindow: false },
     await (
       await code.panelFrame('Overview: Demo cluster')
     )
-      .getByRole('button', { name: 'Again' })
+      .getByRole('button', { name: 'Refresh' })
       .waitFor();
     await code.palette('View: Close All Editors');
     await code.palette('View: Show LIST Explorer');
@@ -32,7 +32,7 @@ describeVSCode([newestVSCode], { name: 'overview', settings, newWindow: false },
       .getByRole('heading', { name: /route-operator-state/ })
       .first()
       .waitFor();
-    await page.getByRole('button', { name: 'Again' }).waitFor();
+    await page.getByRole('button', { name: 'Refresh' }).waitFor();
     await page.getByRole('heading', { name: /^inventory lists all Pods/ }).waitFor();
     await page.getByText('work in the sample log').waitFor();
     expect(await accessibilityFaults(page)).toEqual([]);

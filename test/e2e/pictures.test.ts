@@ -311,7 +311,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     }
     await code.palette('etcd LIST: Show overview', new RegExp(`^${name}`));
     const page = await code.panelFrame(`Overview: ${name}`);
-    await page.getByRole('button', { name: 'Again' }).waitFor();
+    await page.getByRole('button', { name: 'Refresh' }).waitFor();
     await code.page.mouse.move(0, 0);
     await crop(code, 'overview', [tabs(code), page.getByRole('button', { name: 'Usage' })], 22);
   });

@@ -63,7 +63,7 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     await showsPicture('Stream a list with RangeStream', 'many chunks');
     await openWalkthrough(code, 'Diagnose a cluster');
     await showsPicture('Read the cost', 'Pods to scan');
-    await showsPicture('See the overview of a cluster', 'Who loads it');
+    await showsPicture('See the overview of a cluster', 'API server load');
     await showsPicture('Explain an error', 'etcd is full');
     await showsPicture('Find the culprit in an audit log', 'Latency');
     await code.page.getByRole('button', { name: 'Try the sample log' }).click();

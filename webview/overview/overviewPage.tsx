@@ -24,7 +24,7 @@ export function OverviewPage(page: Props): VNode {
   const { report, isSaved = false } = page;
   const about = report?.about.length ? report.about.join(' · ') : undefined;
   return (
-    <Frame page={page} answer={about} refreshLabel={isSaved ? undefined : 'Again'}>
+    <Frame page={page} answer={about} refreshLabel={isSaved ? undefined : 'Refresh'}>
       {report && <Dashboard {...page} report={report} />}
     </Frame>
   );
@@ -60,7 +60,7 @@ function Dashboard(page: Props & { readonly report: OverviewPageReport }): VNode
     send({ kind: 'copy', advice: allAdvice(report).indexOf(advice) });
   const placeholder = (question: Question): string => {
     if (isRunning) return 'Waiting for the answer…';
-    return question === 'load' ? 'Not seen. An audit log can show this.' : 'Not seen.';
+    return question === 'load' ? 'Unknown. An audit log can show the load.' : 'Unknown.';
   };
 
   // The load arrives last. Its place is kept, so that the cards rarely move.
@@ -112,7 +112,7 @@ function Dashboard(page: Props & { readonly report: OverviewPageReport }): VNode
       </div>
       {!isRunning && blindSpots.length > 0 && (
         <details>
-          <summary>Not seen</summary>
+          <summary>Caveats</summary>
           <Bullets texts={blindSpots} />
         </details>
       )}

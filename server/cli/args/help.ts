@@ -237,12 +237,12 @@ export const usageHelp: HelpText = {
   # Look into a snapshot, with no etcd running
   etcd-list usage --snapshot backup.db`,
   notes: `
-Names the cause: large objects, a family of objects, history, other keys or free space. Shows etcd's
+Names the cause: large objects, many related objects, history, other keys or free space. Shows etcd's
 alarms, and prints the commands that help without running them.
 
 In a large database, sizes come from a sample, and ± says how far they may be off. A sample can miss
 a few huge objects: --exact reads them all. ~ marks other estimates, such as the history of a live
-etcd. A snapshot has it exactly.`,
+etcd. For exact history sizes, read a snapshot.`,
 };
 
 export const lintHelp: HelpText = {

@@ -94,7 +94,7 @@ function etcdColumns(report: MetricsReport): ColumnOf<EtcdRow>[] {
     figure('Requests', ({ requests }) => requests),
     figure('Per list', ({ requests, lists }) => ratio(requests, lists), ratioText),
     figure('Time', ({ requestSeconds }) => requestSeconds, workText),
-    figure('Of time', ({ costs }) => costs.time.share, percent),
+    figure('Time share', ({ costs }) => costs.time.share, percent),
     numberColumn('Bytes', ({ fetchedBytes }) => estimated(fetchedBytes, roughBytes)),
     figure('Streamed', ({ streamed, timedLists }) => partOf(streamed, timedLists), percent),
     textColumn('Verdict', ({ verdict, costs }) => {

@@ -87,7 +87,7 @@ export function accountName(users: readonly string[]): string {
 export function seenText(traffic: readonly Traffic[], sample: RequestSample | undefined): string {
   const account = seenMost(traffic, sample);
   if (account === undefined || sample === undefined) return '';
-  return `Seen most with ${shapeText(traffic)}: ${accountName(account.users)}, in ${thousands(account.samples)} of ${counted(sample.samples, 'sample')} of the requests in flight.`;
+  return `The top sampled account for ${shapeText(traffic)} is ${accountName(account.users)}, seen in ${thousands(account.samples)} of ${counted(sample.samples, 'sample')} of the requests in flight.`;
 }
 
 type Requests = Pick<InFlight, 'user' | 'verb' | 'resource' | 'count'>;
@@ -118,7 +118,7 @@ export function sampleText(sample: RequestSample | undefined): string {
 /** Says why the report may not name the client, and what would name it. */
 export function sampleLimits(sample: RequestSample | undefined): string {
   if (sample === undefined) {
-    return 'Counters do not name the client. An audit log does, and a report on a context often can.';
+    return 'Counters do not name the client. An audit log does, and watching a context for a while often does.';
   }
 
   if (sample.samples > 0) {

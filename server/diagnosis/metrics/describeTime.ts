@@ -55,9 +55,9 @@ export function timeTaken(all: readonly Traffic[]): TimeTaken[] {
     .sort((a, b) => b.share - a.share);
 }
 
-/** Words a share of all request time, such as `lists of Pods took 65 % of the time`. */
+/** Words a share of all request time, such as `lists of Pods took 65 % of request time`. */
 export const tookText = ({ traffic, share }: TimeTaken): string =>
-  `${shapeText(traffic)} took ${shareText(share, 1)} of the time`;
+  `${shapeText(traffic)} took ${shareText(share, 1)} of request time`;
 
 const MAX_NAMED = 3;
 

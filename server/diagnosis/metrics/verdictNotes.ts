@@ -25,7 +25,7 @@ function checksNote(loads: readonly ResourceLoad[]): Note[] {
   const about = checked.every(({ own }) => own.isAll) ? '' : 'about ';
   const uncounted = checked.some(({ own, stored }) => stored === undefined && !own.isAll);
   return [
-    `Left out: ${about}${counted(keys, 'key')} that the server read from etcd for itself, with ${counted(checks, 'check')} of its watch cache.`,
+    `These figures exclude ${about}${counted(keys, 'key')} that the server read from etcd for itself, in ${counted(checks, 'check')} of its watch cache.`,
     ...(uncounted
       ? ['The scrape lacks some object counts, so some cache checks count as lists of clients.']
       : []),

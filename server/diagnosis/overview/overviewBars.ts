@@ -33,8 +33,10 @@ export function accountBars({ sample, progress }: Watching): Bars | undefined {
         ? measured(sightings, (times) => counted(times, 'time'))
         : estimated(sightings / all, (share) => shareText(share, 1)),
   }));
-  const what = all === 0 ? 'No request in flight' : 'Requests in flight';
-  return { title: `${what}, in ${counted(sample.samples, 'sample')}`, rows };
+  const samples = counted(sample.samples, 'sample');
+  if (all === 0) return { title: `${samples} showed no request in flight`, rows };
+
+  return { title: `Requests in flight by account (${samples})`, rows };
 }
 
 export function resourceBars({ tables }: UsageReport): Bars {

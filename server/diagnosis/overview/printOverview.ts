@@ -7,7 +7,7 @@ import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import { QUESTIONS, type Bars, type Overview, type OverviewPart } from '#protocol/reports/overview';
 import { healthLines, printReport } from '#protocol/reportLayout/printReport';
 
-const MAX_LINES = 30;
+const MAX_LINES = 32;
 const BAR_WIDTH = 20;
 /** The columns beside a name: its bar, its figure and the gaps. */
 const BAR_ROOM = 44;
@@ -56,7 +56,7 @@ function partLines(
   const lines = [`${QUESTIONS[question]}:`, ...answer.filter((line) => line !== '')];
   if (gauge !== undefined) {
     const bar = barText(gauge.sizeBytes / gauge.limitBytes, BAR_WIDTH).padEnd(BAR_WIDTH, '░');
-    lines.push(...wrapped(`${gauge.text}  ${bar}`, width));
+    lines.push(...wrapped(`Database: ${gauge.text}  ${bar}`, width));
   }
 
   if (bars !== undefined) lines.push(...barLines(bars, width));
@@ -69,15 +69,15 @@ export function printOverview(
   commands: Readonly<Record<OverviewPart['question'], string>>,
   width = LINE_WIDTH,
 ): string {
-  const notSeen = blindSpots.length === 0 ? undefined : `Not seen: ${blindSpots.join(' ')}`;
+  const caveats = blindSpots.length === 0 ? undefined : `Caveats: ${blindSpots.join(' ')}`;
   const screens = CUTS.map((cut) => [
     ...healthLines(health, width),
     ...wrapped(missing, width),
     // The first paragraph has the blind spots.
     ...parts.flatMap((part, i) =>
-      partLines(cut(part), commands[part.question], i === 0 ? wrapped(notSeen, width) : [], width),
+      partLines(cut(part), commands[part.question], i === 0 ? wrapped(caveats, width) : [], width),
     ),
-    ...(parts.length === 0 ? wrapped(notSeen, width) : []),
+    ...(parts.length === 0 ? wrapped(caveats, width) : []),
     ...wrapped(about.join(' · '), width),
   ]);
   const lines = screens.find(({ length }) => length <= MAX_LINES) ?? screens.at(-1) ?? [];

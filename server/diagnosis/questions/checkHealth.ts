@@ -54,6 +54,8 @@ export function checkHealth(
   const total = countOf(rows);
   const reportedErrors = rowsOf(symptoms.filter(({ kind }) => kind !== 'slow'));
   const probeRows = rowsOf(traffic.filter(({ kind }) => kind === 'healthCheck'));
+  const requestsText = (count: number): string =>
+    scale > 1 ? `${unscaledText(count, scale)} requests` : counted(count, 'request');
   const checkErrors = (verb: string, isError: (row: CountedRow) => boolean): HealthCheck => {
     const count = countOf(rows.filter(isError));
     const share = shareText(count, total);
@@ -61,13 +63,10 @@ export function checkHealth(
     const ofProbes =
       probes > 0 ? `, including ${counted(Math.ceil(probes / scale), 'health check')}` : '';
     if (count > AFFECTED.share * total || reportedErrors.some(isError)) {
-      return {
-        status: 'trouble',
-        text: `${unscaledText(count, scale)} ${verb} (${share})${ofProbes}`,
-      };
+      return { status: 'trouble', text: `${requestsText(count)} ${verb} (${share})${ofProbes}` };
     }
 
-    const text = `${count === 0 ? 'none' : share} ${verb}`;
+    const text = count === 0 ? `no requests ${verb}` : `${share} of requests ${verb}`;
     return mayLackFailures
       ? { status: 'unknown', text: `${text} in these rows` }
       : { status: 'healthy', text };
@@ -82,7 +81,7 @@ export function checkHealth(
   const denials = rows.filter(({ status }) => status === 401 || status === 403);
   const denied = countOf(denials) - countExpectedRefusals(traffic, symptoms);
   if (denied > Math.max(AFFECTED.count, AFFECTED.share * total)) {
-    const text = `${unscaledText(denied, scale)} denied with 401 or 403 (${shareText(denied, total)})`;
+    const text = `${requestsText(denied)} denied with 401 or 403 (${shareText(denied, total)})`;
     checks.push({ status: 'trouble', text });
   }
 

@@ -38,14 +38,15 @@ const endpointVariable = (endpoint: string | undefined): string =>
 /** What to know before running the commands. */
 export function commandsNote(): string {
   const shell = userShell();
-  const login = 'ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY first, and with a login ETCDCTL_USER';
+  const login =
+    'ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY if etcd uses TLS, and ETCDCTL_USER if it needs a login';
   const isWindowsShell = shell === 'cmd' || shell === 'powershell';
   if (!isWindowsShell) {
-    return `The advice has commands for bash, zsh or fish; none was run. With TLS, export ${login}.`;
+    return `The suggested commands were not run. They are for bash, zsh or fish. First export ${login}.`;
   }
 
   const name = shell === 'cmd' ? 'cmd.exe' : 'PowerShell';
-  return `The advice has commands for ${name}; none was run. Their variables stay set, so close the terminal afterwards. With TLS, set ${login}.`;
+  return `The suggested commands were not run. They are for ${name}. First set ${login}. The variables stay set, so close the terminal afterwards.`;
 }
 
 /** The maintenance steps, in the order in which to run them. */
@@ -99,19 +100,21 @@ function readRevision(first: string): string {
   }
 }
 
-const BEFORE_DEFRAGMENTING = 'Have a snapshot, and disk space for a second copy of the file.';
+const PAUSE = 'A member serves no requests while it is being defragmented.';
+const BEFORE_DEFRAGMENTING =
+  'First make sure that you have a snapshot, and disk space for a second copy of the file.';
 
 function defragmentStep(members: readonly ClusterMember[], first: string): Advice {
   if (members.length === 0) {
     return {
-      text: `Defragment all members in turn. Each answers no requests meanwhile, and the leader may not come last. ${BEFORE_DEFRAGMENTING}`,
+      text: `Defragment all members in turn. ${PAUSE} It is best to do the leader last, but this command does not ensure that. ${BEFORE_DEFRAGMENTING}`,
       commands: [`${first}${slowEtcdctl()} defrag --cluster`],
     };
   }
 
   if (members.some(({ isUnlisted }) => isUnlisted)) {
     return {
-      text: `Defragment each member in turn. Through the proxy, this command reaches only one, so give it each member's own address. A member answers no requests meanwhile. ${BEFORE_DEFRAGMENTING}`,
+      text: `Defragment each member in turn. Through the proxy, this command reaches only one, so give it each member's own address. ${PAUSE} ${BEFORE_DEFRAGMENTING}`,
       commands: [`${first}${slowEtcdctl()} defrag`],
     };
   }
@@ -124,7 +127,7 @@ function defragmentStep(members: readonly ClusterMember[], first: string): Advic
   const known = targets.filter(({ url }) => url !== undefined);
   const order = members.some(({ isLeader }) => isLeader) ? ', the leader last' : '';
   const sentences = [
-    `Defragment each member in turn${order}. It answers no requests meanwhile.`,
+    `Defragment each member in turn${order}. ${PAUSE}`,
     BEFORE_DEFRAGMENTING,
     isAdvertised && 'If a member is down, bring it back first, or all requests may stall.',
     isAdvertised && 'These are the addresses that the members advertise.',

@@ -144,7 +144,7 @@ function writesTable(usage: ServerUsage, top: Top): Table<never> {
   return tableOf(usage.writes.slice(0, rows), {
     title: `Most written ${spanText(usage)}`,
     columns: [
-      textColumn('Resource', (row) => `${row.resource}${isHeartbeat(row) ? ' (normal)' : ''}`),
+      textColumn('Resource', (row) => `${row.resource}${isHeartbeat(row) ? ' (heartbeats)' : ''}`),
       count('Writes', 'writes'),
       numberColumn('Per second', ({ perSecond }) => measured(perSecond, perSecondText)),
       count('Creates', 'create'),

@@ -61,7 +61,7 @@ export interface Overview extends Pick<UsageReport, 'offersCount'> {
   readonly blindSpots: readonly string[];
 }
 
-export const QUESTIONS = { load: 'Who loads it', usage: 'What fills etcd' } as const;
+export const QUESTIONS = { load: 'API server load', usage: 'What fills etcd' } as const;
 
 export const overviewTitle = (name: string): string => `Overview: ${plainText(name)}`;
 

@@ -122,7 +122,11 @@ describe.each([
       object('PersistentVolumeClaim', 'data', marked('2020-01-03', ...finalizers), padding),
     ]);
     const text = (await run('usage -n yard')).stdout.replaceAll(/\s+/g, ' ');
-    expect(/1 of the 1 pods is being deleted\. 1 of the 1 persistentvol/.test(text)).toBe(names);
+    expect(
+      /1 object of the resource pods is being deleted\. 1 object of the resource persistentvol/.test(
+        text,
+      ),
+    ).toBe(names);
     expect(text.includes('being deleted')).toBe(names);
   });
 

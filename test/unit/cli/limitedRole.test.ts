@@ -320,7 +320,7 @@ describe('a granted key', () => {
 
 describe('usage', () => {
   it.each([
-    [ROLES, '/pay/', /\/pay\/ \(outside the root\) +2 /],
+    [ROLES, '/pay/', /\/pay\/ \(outside \/registry\/\) +2 /],
     [PODS, 'pods', /\npods +1 /],
     [PODS, '/registry/pods/shop/', /\npods +1 /],
   ])('measures a granted prefix (%#)', async (roles, word, row) => {
@@ -330,7 +330,7 @@ describe('usage', () => {
 
   it('counts the keys outside the root in the total', async () => {
     const { out } = await (await limited()).run('usage', '/pay/');
-    expect(out).toContain('Altogether 2 keys outside of the root (');
+    expect(out).toContain('Altogether 2 keys outside /registry/ (');
     expect(out).not.toContain('0 objects');
     expect((await (await limited(PODS)).run('usage', 'pods')).out).toContain('1 object, ');
   });

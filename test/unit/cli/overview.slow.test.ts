@@ -100,9 +100,9 @@ describe('overview', () => {
     const { code, printed, requests } = await overview({});
     expect(code).toBe(0);
     expect(printed).toMatch(
-      /^✓ API server ready[^]*^Who loads it:\n⚠ Lists of Pods took 100 % of the time[^]*100 lists[^]*^More: etcd-list metrics .*--interval=0.1s\nNot seen: [^]*\n\nWhat fills etcd:\n[^]*^More: etcd-list usage [^]*^prod · 1 API server · watched/m,
+      /^✓ API server ready[^]*^API server load:\n⚠ Lists of Pods took 100 % of request time[^]*100 lists[^]*^More: etcd-list metrics .*--interval=0.1s\nCaveats: [^]*\n\nWhat fills etcd:\n[^]*^More: etcd-list usage [^]*^prod · 1 API server · watched/m,
     );
-    expect(printed.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+    expect(printed.trimEnd().split('\n').length).toBeLessThanOrEqual(32);
     expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET']));
   });
 
@@ -172,7 +172,7 @@ describe('overview', () => {
   it('asks once for the requests in flight if that is forbidden, and prints the rule', async () => {
     const { text, requests } = await run({ forbidden: /debug/ }, 'overview', '--interval=1s');
     expect(text).toMatch(
-      /Who loads it: ⚠ Lists of Pods .* nonResourceURLs: \[\/debug\/api_priority_and_fairness/,
+      /API server load: ⚠ Lists of Pods .* nonResourceURLs: \[\/debug\/api_priority_and_fairness/,
     );
     expect(requests.filter(({ url }) => url?.startsWith('/debug'))).toHaveLength(1);
   });

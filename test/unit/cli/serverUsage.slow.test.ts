@@ -48,14 +48,15 @@ describe('the caveats', () => {
   const eks = 'kubernetes_build_info{git_version="v1.33.2-eks-1a2b3c4"} 1';
 
   it.each([
-    [[...pods, ...ranFor(600)], ', the quota', 'may be 2 min old'],
+    [[...pods, ...ranFor(600)], ", etcd's quota", 'may be 2 min old'],
     [[...pods, eks, ...ranFor(600, 3600)], '', 'may be 1 h 2 min old'],
     [[...pods, eks, count('events', -1)], ', some counts, some sizes', 'are of unknown age'],
     [[count('pods', 1), eks], ', sizes', 'are of unknown age'],
   ])('name the gaps and the age, without reasons (%#)', async (lines, gaps, age) => {
-    expect((await read(lines)).printed.trimEnd().split('\n').slice(-3)).toEqual([
+    const unwrapped = (await read(lines)).printed.replaceAll('\n  ', ' ');
+    expect(unwrapped.trimEnd().split('\n').slice(-3)).toEqual([
       expect.stringMatching(/^Total: /),
-      `Not seen: history, alarms, single objects, writers${gaps}.`,
+      `This source does not show: old revisions, alarms, individual objects, who writes them${gaps}.`,
       `Figures ${age}. --verbose says why, and how to see more.`,
     ]);
   });
@@ -77,17 +78,17 @@ describe('the verdict', () => {
     [
       'Events without a size',
       [...whole, ...pods, count('events', 9), size('events', -1)],
-      'The resource pods takes about 3.0 MB in 100 objects; only events, of unknown size, may take more.',
+      'The largest resource of known size is pods: about 3.0 MB in 100 objects. The size of events is unknown, and might be larger.',
     ],
     [
       'a count of -1',
       [...whole, ...pods, count('secrets', -1), size('secrets', 0)],
-      'The resource pods takes about 3.0 MB in 100 objects; only secrets, of unknown size,',
+      'The largest resource of known size is pods: about 3.0 MB in 100 objects. The size of secrets is unknown,',
     ],
     [
       'a few lines',
       pods,
-      'The resource pods takes about 3.0 MB in 100 objects; only resources without a size',
+      'The largest resource of known size is pods: about 3.0 MB in 100 objects. Resources without a size',
     ],
     [
       'counts alone',
@@ -141,7 +142,7 @@ describe('the verdict', () => {
     const { verdict } = (await json(lines)) as { verdict: { sentences: string[] } };
     expect([code, verdict.sentences.join(' ').slice(0, first.length)]).toEqual([0, first]);
     expect(flat).toContain(first);
-    expect(flat).toMatch(/show no history.*usage --snapshot.*audit/);
+    expect(flat).toMatch(/cannot show etcd's old revisions.*usage --snapshot.*audit/);
   });
 
   it.each([
@@ -200,7 +201,9 @@ it('shows the large resources, then those of unknown size, and folds the tiny on
     count('nodes', -1),
   ]);
   const [verdict = '', table = ''] = printed.split('\n\n');
-  expect(verdict).toMatch(/^The resource pods takes about 3\.0 MB[^.]*\.$/);
+  expect(verdict).toMatch(
+    /^The largest resource of known size is pods: about 3\.0 MB[^.]*\.[^.]*larger\.$/,
+  );
   expect(table.split('\n').map((line) => line.split(' ')[0])).toEqual([
     'RESOURCE',
     'pods',
@@ -230,7 +233,9 @@ describe('writes', () => {
     expect(flat).toContain(
       'Apart from leases, most writes went to configmaps: 6,000, 10.0 a second.',
     );
-    expect(flat).toMatch(/about 10 min earlier: .* leases\S+ \(normal\) 90,000 150 .*UTC, 2 h ago/);
+    expect(flat).toMatch(
+      /about 10 min earlier: .* leases\S+ \(heartbeats\) 90,000 150 .*UTC, 2 h ago/,
+    );
   });
 
   it('name the likely source of history by bytes, not by count', async () => {

@@ -60,7 +60,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     const usage = await start(maps);
     const printed = await usage.text('usage configmaps --verbose');
     expect(printed).toContain(
-      'The field metadata.managedFields takes about 100 % of the large configmaps as JSON, with up to 20 managers each.',
+      'In the large configmaps, the field metadata.managedFields makes up about 100 % of the JSON, with up to 20 managers per object.',
     );
     expect(printed).not.toMatch(/outside of etcd/);
     expect((await usage.json('usage configmaps')).resources[0]?.contents?.largestField).toEqual({
@@ -95,8 +95,8 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     const usage = await start(many(3, (i) => object(kind, `${'abc'[i]}`, managed, body)));
     const { resources, verdict } = await usage.json(`usage ${kind}`);
     expect(resources[0]?.contents?.largestField?.field).toBe(field);
-    const sentence = verdict.sentences.find((each) => each.startsWith('The field'));
-    expect(sentence?.split(' ')[2]).toBe(field);
+    const sentence = verdict.sentences.find((each) => each.includes(', the field'));
+    expect(sentence?.match(/the field (\S+)/)?.[1]).toBe(field);
     expect(sentence ?? '').not.toContain('manager');
   });
 
@@ -110,7 +110,7 @@ describe.each(Object.entries(SOURCES))('on %s', (_, start) => {
     ]);
     const printed = await usage.text('usage configmaps');
     expect(printed).toContain(
-      'The field status.log takes about 100 % of the configmaps (named report-*) as JSON.',
+      'In the configmaps (named report-*), the field status.log makes up about 100 % of the JSON.',
     );
     expect(printed).not.toContain('find what creates them');
   });
@@ -161,7 +161,7 @@ describe('on etcd', () => {
     const usage = await onEtcdWith([['secrets/yard/a', value]]);
     const printed = await usage.text('usage secrets');
     expect(printed).toContain(
-      'The field metadata.annotations takes about 80 % of Secret yard/a as JSON.',
+      'In Secret yard/a, the field metadata.annotations makes up about 80 % of the JSON.',
     );
     expect(printed).not.toContain('private');
   });
@@ -176,7 +176,7 @@ describe('on etcd', () => {
   ])('names the field of a protobuf ConfigMap (%#)', async (parts, name) => {
     const value = encodeEnvelope('v1', 'ConfigMap', Buffer.concat(parts));
     const usage = await onEtcdWith([['configmaps/yard/a', value]]);
-    expect(await usage.text('usage configmaps')).toContain(`The field ${name} takes`);
+    expect(await usage.text('usage configmaps')).toContain(`the field ${name} makes up`);
   });
 
   it.each([
@@ -210,7 +210,9 @@ describe('on etcd', () => {
     );
     const { cause, sentences } = (await usage.json('usage')).verdict;
     expect(cause).toBe('namespace');
-    expect(sentences).toContain('The field data.blob takes about 100 % of the configmaps as JSON.');
+    expect(sentences).toContain(
+      'In the configmaps, the field data.blob makes up about 100 % of the JSON.',
+    );
   });
 
   it('counts encrypted and damaged objects apart from those without an owner', async () => {

@@ -57,8 +57,8 @@ const REFUSED = /403|may not/;
 const COUNTED_PODS: ByRole<RegExp> = [/3 of 5.*press Refresh/, /3 of 5/, /3 of 5/];
 const OFFERS_COUNT = /"offersCount":true/;
 const PANEL_CHOICES: ByRole<RegExp> = [/"pods"/, /"pods".*"shop"/, /"pods".*"shop"/];
-const LARGEST: ByRole<RegExp> = [REFUSED, /Sizes are unknown/, /pods takes about/];
-const COUNTED: ByRole<RegExp> = [/Only namespace shop/, /Sizes are unknown/, /pods takes about/];
+const LARGEST: ByRole<RegExp> = [REFUSED, /Sizes are unknown/, /is pods: about/];
+const COUNTED: ByRole<RegExp> = [/Only namespace shop/, /Sizes are unknown/, /is pods: about/];
 const adminSees = (result: RegExp): ByRole<RegExp> => [REFUSED, REFUSED, result];
 const inTerminal = (line: string) => ({ action: `etcd-list ${line}`, steps: [command(line)] });
 
@@ -325,7 +325,7 @@ const EDITOR: Budget[] = [
     after: [connect],
     steps: [ask('etcdList/overview', { runId: 'run', seconds: 1 })],
     most: { requests: [3, 3, 12], refused: [2, 2, 0], metrics: [2, 2, 7] },
-    shows: [OFFERS_COUNT, OFFERS_COUNT, /pods takes about/],
+    shows: [OFFERS_COUNT, OFFERS_COUNT, /is pods: about/],
   },
   {
     action: 'count every resource in the overview',
@@ -345,7 +345,7 @@ const EDITOR: Budget[] = [
     after: [connect],
     steps: [ask('etcdList/usage', { runId: 'run', isExact: false })],
     most: { requests: 1, refused: [1, 1, 0], metrics: 1 },
-    shows: [OFFERS_COUNT, OFFERS_COUNT, /pods takes about/],
+    shows: [OFFERS_COUNT, OFFERS_COUNT, /is pods: about/],
   },
   {
     action: 'count every resource in the usage',

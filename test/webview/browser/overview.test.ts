@@ -122,15 +122,15 @@ describe.skipIf(noBrowser)('the overview page', () => {
   it('fills in the answers as they arrive, and keeps what was typed', async () => {
     const { page, show, lastSent } = await open();
     await show({ ...report, parts: [usage] }, 'running', 'Watching…');
-    expect(await titles(page)).toEqual(['Who loads it', 'What fills etcd', 'What a list costs']);
-    expect(await section(page, 'Who loads it').innerText()).toContain('Waiting for the answer…');
+    expect(await titles(page)).toEqual(['API server load', 'What fills etcd', 'What a list costs']);
+    expect(await section(page, 'API server load').innerText()).toContain('Waiting for the answer…');
     expect(await section(page, 'What fills etcd').innerText()).toContain('610 MB');
     await page.getByRole('button', { name: 'Cancel' }).click();
     expect(await lastSent()).toEqual({ kind: 'cancel' });
     await page.getByLabel('Labels').fill('app=web');
     await show(report);
     expect(await page.getByRole('status').innerText()).toBe('prod · 2 API servers');
-    expect(await section(page, 'Who loads it').innerText()).toContain(blame);
+    expect(await section(page, 'API server load').innerText()).toContain(blame);
     expect(await page.getByText('History needs etcd').isVisible()).toBe(false);
     await page.keyboard.press('Enter');
     expect(await lastSent()).toEqual({
@@ -139,7 +139,7 @@ describe.skipIf(noBrowser)('the overview page', () => {
       namespace: '',
       labelSelector: 'app=web',
     });
-    await page.getByText('Not seen').click();
+    await page.getByText('Caveats').click();
     expect(await page.getByText('History needs etcd').isVisible()).toBe(true);
   });
 
@@ -165,13 +165,13 @@ describe.skipIf(noBrowser)('the overview page', () => {
   it('puts the most urgent answer first', async () => {
     const { page, show } = await open();
     await show({ ...report, parts: [usage, load] });
-    expect((await titles(page)).slice(0, 2)).toEqual(['What fills etcd', 'Who loads it']);
+    expect((await titles(page)).slice(0, 2)).toEqual(['What fills etcd', 'API server load']);
   });
 
   it('offers an audit log, and no metrics, for an etcd', async () => {
     const { page, show } = await open();
     await show({ ...report, parts: [usage], hasMetrics: false });
-    const row = section(page, 'Who loads it');
+    const row = section(page, 'API server load');
     expect(await row.getByRole('button').allInnerTexts()).toEqual(['Open an audit log…']);
     expect(await row.getByRole('img').count()).toBe(0);
   });
@@ -184,7 +184,7 @@ describe.skipIf(noBrowser)('the overview page', () => {
         await page.keyboard.press('Enter');
       }
     };
-    // Again, the load's fold and buttons, the usage's fold, and its command.
+    // Refresh, the load's fold and buttons, the usage's fold, and its command.
     await pressNext(6);
     expect(await lastSent()).toEqual({ kind: 'copy', advice: 1 });
     await pressNext(2);
@@ -196,7 +196,7 @@ describe.skipIf(noBrowser)('the overview page', () => {
   it('is saved with its advice and without actions, and loads nothing', async () => {
     const saved = { title: 'Overview: prod', report };
     const { page, faults } = await openSavedPage(browser, 'overview', saved, blame);
-    expect(await titles(page)).toEqual(['Who loads it', 'What fills etcd']);
+    expect(await titles(page)).toEqual(['API server load', 'What fills etcd']);
     await page.getByRole('button', { name: 'Evidence' }).last().click();
     expect(await page.locator('main').textContent()).not.toContain('PartialObjectMetadata');
     expect(await page.locator('main').innerText()).toContain('kubectl get sa');

@@ -87,7 +87,7 @@ const scraped: ServerUsage = {
 };
 const full = etcdReport(measured, { top: 'page' });
 const reported = serverReport(scraped, { top: 'page', now: 0 });
-const mesh = 'mesh/ (outside the root)';
+const mesh = 'mesh/ (outside /registry/)';
 
 const names = (page: Page): Promise<string[]> =>
   page.getByRole('treegrid').locator('tbody :is(.link, .plain)').allInnerTexts();

@@ -35,7 +35,7 @@ export function demandText(demand: SenderDemand, context: FindingContext): strin
   if (triggered !== undefined) {
     const howOften = count > 1 ? ` ${howOftenText(rows)}` : '';
     const pods = createsPods(triggered, context) ? triggered.served : 0;
-    return `${action}${howOften}; ${pods > 0 ? counted(pods, 'new Pod') : 'controllers follow'}`;
+    return `${action}${howOften}; ${pods > 0 ? counted(pods, 'new Pod') : 'controllers write in response'}`;
   }
 
   const workload = isKubernetes ? workloadText(main, context) : '';

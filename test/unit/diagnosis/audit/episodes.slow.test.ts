@@ -339,6 +339,9 @@ it('dates a storm of refusals by its first one, and names the write before it', 
     habit('gitops', binding, { from: 302.9, to: 303 }),
   );
   expect(secondsOf(findings[0]!)).toEqual([303, 340]);
-  expect(health.at(-1)).toEqual({ status: 'trouble', text: '3,700 denied with 401 or 403 (58 %)' });
+  expect(health.at(-1)).toEqual({
+    status: 'trouble',
+    text: '3,700 requests denied with 401 or 403 (58 %)',
+  });
   expect(findings[0]?.evidence.join()).toContain('gitops deleted ClusterRoleBinding agent');
 });

@@ -154,5 +154,5 @@ it('does not take lists that end at a short timeout for a heavy load', async () 
 
 it('says how many of the failed requests were health checks', async () => {
   const { health } = await reportOn(failing('probe', 'get /readyz', 1, 500));
-  expect(health[1]?.text).toMatch(/^60 failed \(.*\), including 60 health checks$/);
+  expect(health[1]?.text).toMatch(/^60 requests failed \(.*\), including 60 health checks$/);
 });

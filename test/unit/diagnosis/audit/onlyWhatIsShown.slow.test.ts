@@ -122,7 +122,7 @@ describe('new Pods after a write', () => {
   it('do not include attempts that failed', async () => {
     const failed = pods('mill', { from: 300.05, every: 1 }, 409);
     expect(await causeOfAnn(pods('mill'), failed)).toMatch(/; 600 new Pods$/);
-    expect(await causeOfAnn(pods('mill', {}, 409))).toMatch(/; controllers follow$/);
+    expect(await causeOfAnn(pods('mill', {}, 409))).toMatch(/; controllers write in response$/);
   });
 
   it('do not include those of another namespace', async () => {

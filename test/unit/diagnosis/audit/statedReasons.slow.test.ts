@@ -244,7 +244,9 @@ describe('a message that the table lacks', () => {
 
 it('does not say that few requests fail if many do', async () => {
   const burst = times(40, (i) => event(`heron get ${MAPS}/a`, 60 + i / 10, { code: 403 }));
-  expect((await audit([...calm, ...burst])).headline).toContain('40 denied with 401 or 403 (40 %)');
+  expect((await audit([...calm, ...burst])).headline).toContain(
+    '40 requests denied with 401 or 403 (40 %)',
+  );
 });
 
 it('marks a guess in its basis and in its words', async () => {

@@ -18,12 +18,12 @@ describe('a list that is logged with 200', () => {
       status: 'unknown',
       text: 'lists over 60 s were probably cut off',
     });
-    expect(health.map(({ text }) => text)).not.toContain('none failed');
+    expect(health.map(({ text }) => text)).not.toContain('no requests failed');
   });
 
   it('has not failed if it ended before that limit', async () => {
     const { health } = await reportOn({ ...lists, ms: 55_000 });
-    expect(health).toContainEqual({ status: 'healthy', text: 'none failed' });
+    expect(health).toContainEqual({ status: 'healthy', text: 'no requests failed' });
   });
 });
 
@@ -49,7 +49,7 @@ it('does not call two different counts "refused"', async () => {
     { ...gets, program: 'heron', more: { code: 404 } },
   );
   expect(total.refused).toBe(600);
-  expect(health.at(-1)?.text).toMatch(/^300 denied with 401 or 403 /);
+  expect(health.at(-1)?.text).toMatch(/^300 requests denied with 401 or 403 /);
 });
 
 it.each([

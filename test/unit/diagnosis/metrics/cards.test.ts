@@ -58,7 +58,7 @@ apiserver_request_terminations_total{code="503",component="aggregator",group="a.
   expect(tables[0].rows[0]?.cells.map(({ text }) => text).join(' ')).toBe(
     'a.example.org – – – – 40 – –',
   );
-  expect(health).toContainEqual({ status: 'trouble', text: '40 failed (50 %)' });
+  expect(health).toContainEqual({ status: 'trouble', text: '40 requests failed (50 %)' });
 });
 
 it('calls the reason for 429s a guess if no counter states it', () => {
@@ -82,7 +82,7 @@ apiserver_request_duration_seconds_sum{${labels}} ${n * count * seconds}
   };
   const [card] = describeMetrics(metricsReport([scrape(1)], [scrape(0)], options)).findings;
   expect(card?.basis).toBe('guessed');
-  expect(card?.figures.at(-1)).toBe('gets of ConfigMaps took 57 % of the time');
+  expect(card?.figures.at(-1)).toBe('gets of ConfigMaps took 57 % of request time');
 });
 
 it("names the writes of a resource once, also if some are the API server's own", () => {
@@ -100,7 +100,7 @@ apiserver_request_duration_seconds_sum{${labels}} ${seconds}
     series('GET', 'pods', 0.04) +
     'apiserver_selfrequest_total{group="",resource="secrets",verb="PUT"} 10\n';
   expect(metricsReport([read(text)], [], options).verdict.headline).toContain(
-    'Writes of Secrets took 60 % of the time and gets of Pods 40 %.',
+    'Writes of Secrets took 60 % of request time and gets of Pods 40 %.',
   );
 });
 

@@ -427,7 +427,7 @@ describe('a reason that the counters state', () => {
     const refused = 'apiserver_request_total{code="403",resource="pods",verb="POST"} 12';
     const { headline } = during([...background(), refused, sent('POST', 'pods', 50)]).verdict;
     expect(headline).toMatch(
-      /^Not all is well in 230 requests: 12 denied with 401 or 403 \(5\.2 %\)/,
+      /^Not all is well in 230 requests: 12 requests denied with 401 or 403 \(5\.2 %\)/,
     );
   });
 });
@@ -611,7 +611,7 @@ describe('the demand of clients', () => {
   ])('is only described if it touches each object once: %s', (requests, lines) => {
     const report = during([...background(), ...lines]);
     expect(causes(report)).toEqual([]);
-    expect(report.verdict.headline).toMatch(new RegExp(`${requests} took 9\\d % of the time`));
+    expect(report.verdict.headline).toMatch(new RegExp(`${requests} took 9\\d % of request time`));
   });
 
   it('comes after an incident that is only a warning', () => {
@@ -650,7 +650,7 @@ describe('an all-clear', () => {
   it('says where the time went, and that clients are unknown', () => {
     const report = during(background());
     expect(report.verdict.headline).toContain(
-      'Writes of Leases took 72 % of the time, gets of Deployments 18 %',
+      'Writes of Leases took 72 % of request time, gets of Deployments 18 %',
     );
     expect(JSON.parse(reportJson(report))).toMatchObject({
       status: 'healthy',
@@ -696,7 +696,7 @@ describe('an all-clear', () => {
       '2 of 4 lists took more than 30 s',
       () => during([...background(), sent('LIST', 'secrets', 2, { ms: 60_000 })]),
     ],
-    ['half a minute', () => during(background(), 29)],
+    ['at least 30 s', () => during(background(), 29)],
     [
       'one of 3 API servers',
       () =>
@@ -820,9 +820,9 @@ describe('samples of the requests in flight', () => {
 
   it('name the account that they saw most, and say that it is a sample', () => {
     const { headline, findings } = sampled((i) => [list(i < 41 ? 'shop/inventory' : 'a/other')]);
-    expect(headline).toContain('lists of Secrets: shop/inventory, in 41 of 60 samples');
+    expect(headline).toContain('lists of Secrets is shop/inventory, seen in 41 of 60 samples');
     expect(findings[0]).toMatchObject({
-      title: 'Lists of Secrets took 97 % of the time; seen most: shop/inventory',
+      title: 'Lists of Secrets took 97 % of request time; top sampled account: shop/inventory',
       accounts: [account('shop/inventory')],
     });
   });
@@ -858,7 +858,9 @@ describe('samples of the requests in flight', () => {
   it.each([(i: number) => `edge/agent-${i % 40}`, (i: number) => `team${'x'.repeat(i % 40)}/sync`])(
     'name a program with many accounts once',
     (name) => {
-      expect(sampled((i) => [list(name(i))]).headline).toMatch(/: \S+ and 39 similar accounts, in/);
+      expect(sampled((i) => [list(name(i))]).headline).toMatch(
+        / is \S+ and 39 similar accounts, seen in/,
+      );
     },
   );
 
@@ -866,7 +868,7 @@ describe('samples of the requests in flight', () => {
     const gets = sent('GET', 'configmaps', 1200, { ms: 3 });
     const verdict = sampled(() => [list('a/b', { verb: 'get', target: 'configmaps' })], [gets]);
     expect(verdict.headline).toMatch(
-      /^In 1,368 requests, answers are fast.* with gets of ConfigMaps: a\/b/,
+      /^In 1,368 requests, answers are fast.* for gets of ConfigMaps is a\/b/,
     );
   });
 

@@ -36,7 +36,7 @@ describe('lists from the watch cache', () => {
       {
         kind: 'heavy',
         sentence:
-          'Lists of Pods took 100 % of the time, in about 10 min since server start: 200 lists of Pods. They sent 1.6 GB in 20.0 s.',
+          'Lists of Pods took 100 % of request time, in about 10 min since server start: 200 lists of Pods. They sent 1.6 GB in 20.0 s.',
       },
     ]);
     expect(resources).toMatchObject([{ lists: 200, scanned: 400_000, fetched: 0, rejected: 0 }]);

@@ -37,9 +37,9 @@ describe('the result of a Prometheus query', () => {
     );
     const { health } = metrics(`verb,resource,code,${column}\n${rows.join('\n')}\n`);
     expect(health?.slice(1).map(({ text }) => text)).toEqual([
-      '500 failed (25 %)',
-      '400 throttled (20 %)',
-      '300 denied with 401 or 403 (15 %)',
+      '500 requests failed (25 %)',
+      '400 requests throttled (20 %)',
+      '300 requests denied with 401 or 403 (15 %)',
     ]);
   });
 

@@ -267,8 +267,8 @@ describe('the writer', () => {
       expect.stringMatching(/named r-\* .* kB on average, written by many\.$/),
       expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
       'These 2,007 configmaps have no owner.',
-      'The field data.blob takes about 98 % of the configmaps (named r-*) as JSON.',
-      'The field data.blob takes about 100 % of the large configmaps as JSON.',
+      'In the configmaps (named r-*), the field data.blob makes up about 98 % of the JSON.',
+      'In the large configmaps, the field data.blob makes up about 100 % of the JSON.',
     ]);
     expect(families[0]).toMatchObject({ writer: 'many', exact: true });
   });
@@ -342,7 +342,7 @@ describe('the writer', () => {
     expect(remedies[0]?.text).toBe(
       'Find the program that writes below /db/, and make it write less.',
     );
-    expect(text).toContain(' 1 key outside of the root (~1.0 MB with history)');
+    expect(text).toContain(' 1 key outside /registry/ (~1.0 MB with history)');
   });
 });
 
@@ -454,7 +454,7 @@ describe('history on a live etcd', () => {
       range: (request, options) =>
         request.key[0] === 0 ? Promise.reject(denied) : whole.range(request, options),
     });
-    expect((await explain()).notes[0]).toContain('lacks deleted objects');
+    expect((await explain()).notes[0]).toContain('exclude deleted objects');
   });
 
   it('knows neither writer nor fields of an encrypted object', async () => {

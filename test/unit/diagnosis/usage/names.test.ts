@@ -125,7 +125,7 @@ describe('the object that is most of a small history', () => {
 
   it('is not named if it has only half', async () => {
     const { text } = await measure(pods, [historyOf('configmaps/a/dough', 10), lease]);
-    expect(text).toContain('Replaced and deleted revisions take 20.0 kB.');
+    expect(text).toContain('The history (replaced and deleted revisions) takes 20.0 kB.');
     expect(text).not.toContain('dough');
   });
 });

@@ -82,7 +82,10 @@ it.each([
   [{}, /^Nothing stands out/],
   [{ silent: ['b:1'] }, /^A member's size or alarms could not be read, and no single cause/],
   [{ lacksAlarms: true }, /^A member's size or alarms could not be read, and no single cause/],
-  [{ isOutsideUnread: true }, /^The keys outside of the root could not be read, and no single/],
+  [
+    { isOutsideUnread: true },
+    /^The keys outside Kubernetes' prefix could not be read, and no single/,
+  ],
 ])('leads with an all-clear only if no read failed: %j', (rest, lead) => {
   expect(judgeEtcd(etcdUsage([], rest)).sentences[0]).toMatch(lead);
 });

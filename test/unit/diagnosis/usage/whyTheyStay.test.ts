@@ -209,7 +209,7 @@ describe('a pile-up', () => {
   ])('is not said to have no owner: %s', async (_, objects, rest) => {
     const { findings, printed } = await measure(objects, rest);
     expect(findings).toHaveLength(1);
-    expect(printed).not.toMatch(/no owner\.|None has an owner/);
+    expect(printed).not.toMatch(/no owner\b/);
   });
 
   it('of 100 small objects has no owner in the table, but one of 99 is not mentioned', async () => {
@@ -217,7 +217,10 @@ describe('a pile-up', () => {
       ...many(100, 'configmaps/yard/a-', {}),
       ...many(99, 'configmaps/yard/b-', {}),
     ]);
-    expect(tables[1]?.rows.map(({ note }) => note)).toEqual(['None has an owner', undefined]);
+    expect(tables[1]?.rows.map(({ note }) => note)).toEqual([
+      'These objects have no owner',
+      undefined,
+    ]);
   });
 });
 
@@ -234,7 +237,7 @@ describe('the page', () => {
     ];
     const { printed } = await measure(objects, { withoutCrd: ['vaults.x.io'] });
     expect(printed).toMatch(
-      /Large configmaps.*The field data.*Large vaults.*The field spec.*There is no CRD/,
+      /Large configmaps.*the field data.*Large vaults.*the field spec.*There is no CRD/,
     );
   });
 
@@ -245,7 +248,7 @@ describe('the page', () => {
       map('cities', { list: text(110) }),
     ]);
     expect(printed).toContain(
-      'The field data.grafana.json takes about 100 % of ConfigMap yard/board as JSON.',
+      'In ConfigMap yard/board, the field data.grafana.json makes up about 100 % of the JSON.',
     );
     expect(printed).toMatch(/yard\/rules 110.\d kB data.alerts \(100 %\)/);
     expect(JSON.stringify(anonymizeReading({ name: 'prod', etcdUsage: usage }))).not.toMatch(
@@ -264,8 +267,8 @@ describe('the page', () => {
       map('lone', { a: text(1) }),
     ]);
     expect(tables.map(({ title }) => title).slice(1)).toEqual([
-      'Objects of one origin',
-      'Largest objects read (at most 3 of a family)',
+      'Related objects',
+      'Largest objects read (at most 3 per group of related objects)',
     ]);
     const names = tables[2]?.rows.map(({ cells }) => cells[0]?.text.replace(/.*\/|-\d+/g, ''));
     expect(names).toEqual(['day', 'day', 'day', 'ash', 'elm', 'fir', 'lone']);

@@ -47,7 +47,7 @@ describe('cards', () => {
     advice: [{ text: 'Stop it.', commands }],
   });
   const cardLines = (title: string) => [
-    `✕ ${title}`.padEnd(76) + 'since 19:39 UTC · stated',
+    `✕ ${title}`.padEnd(65) + 'since 19:39 UTC · directly reported',
     '  578 writes failed · 99 % of all',
     '  → Compact it.',
   ];
@@ -88,7 +88,7 @@ describe('cards', () => {
   it('keeps a long title within the line, and its control characters out of the terminal', () => {
     const printed = lines({ findings: [card(`\u001b[2J${'name '.repeat(18)}`)] });
     expect(printed.filter((line) => line.length > 100 || line.includes('\u001b'))).toEqual([]);
-    expect(printed).toContain('  since 19:39 UTC · stated');
+    expect(printed).toContain('  since 19:39 UTC · directly reported');
   });
 });
 

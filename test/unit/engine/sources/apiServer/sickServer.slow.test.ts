@@ -124,7 +124,7 @@ it('names etcd, and the stalled requests as its victims, although a scrape is sl
 
 it('covers half a minute although the first scrape arrives slowly', async () => {
   const { blindSpots } = await watch({ download: (at) => (at < 1 ? 9 : 0) });
-  expect(blindSpots.join()).not.toContain('half a minute');
+  expect(blindSpots.join()).not.toContain('at least 30 s');
 });
 
 it.each([
