@@ -266,7 +266,8 @@ function changeItem(change: Change, { key }: HistorySubject, isCompacted = false
   const isOfOneKey = key !== undefined;
   const label = isOfOneKey ? `${event} ${fieldsText(change)}`.trim() : cellText(name || change.key);
   const place = isOfOneKey ? [] : [change.key, `${type} at revision ${revision}`];
-  const marks = [isCompacted && 'compacted', existsAgain && 'exists again'];
+  const inNamespace = change.namespace ? ` in ${change.namespace}` : '';
+  const marks = [isCompacted && 'compacted', existsAgain && `exists again${inNamespace}`];
   const facts = [...marks, ...place, writer ?? writerText(change), time];
   const description = cellText(facts.filter(Boolean).join(' · '));
   return {

@@ -13,7 +13,7 @@ import type { PlanEntry, Reason } from './manifests/model';
 import type { Recovery } from './recover';
 import { builtInKindOf, missingConsent, type Verdict } from './verdict';
 
-const NUMBERING = 'The steps have their numbers from docs/backups.md. Skipped ones do not apply.';
+const NUMBERING = 'Steps that do not apply here are skipped, so some numbers are missing.';
 
 /** A heading and its items. */
 type Section = readonly [string, readonly Item[]];
@@ -48,7 +48,9 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   if (namesakes) return [...lines, NUMBERING, ...numbered([chooseStep(namesakes, options)])];
 
   const heading =
-    recovery.plan.manifests.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
+    recovery.plan.manifests.length > 0
+      ? 'Do not create anything from the file yet:'
+      : 'There is nothing to create:';
   return [...lines, ...section(heading, obstacles(recovery, options))];
 }
 
@@ -88,8 +90,8 @@ function findings(recovery: Recovery, options: AccountOptions): Section[] {
 
 const VERDICT_TEXTS: Readonly<Record<Verdict, string>> = {
   complete: 'Printed',
-  needsCheck: 'Needs a check: printed',
-  blocked: 'Incomplete: printed',
+  needsCheck: 'The recovery needs a check (reasons below). Printed',
+  blocked: 'The recovery is incomplete (reasons below). Printed',
   diskTaken: 'Do not create the objects: a disk is in use. Printed',
 };
 
@@ -109,12 +111,20 @@ function verdictLine(recovery: Recovery, options: AccountOptions): string {
     return scope ? `Incomplete: ${scope}, and found no objects.` : 'Incomplete: found no objects.';
   }
 
-  const count = `${thousands(plan.manifests.length)} of ${counted(plan.entries.length, 'object')}`;
   const state = search.revision === undefined ? '' : `, as of revision ${search.revision}`;
   const result = isMereCopy(recovery)
     ? 'Printed it as it is here.'
-    : `${VERDICT_TEXTS[verdict]} ${count}${state}.`;
+    : `${VERDICT_TEXTS[verdict]} ${printedCount(recovery)}${state}.`;
   return options.verbose || !options.nameAll ? result : `${result} ${options.nameAll}`;
+}
+
+function printedCount({ plan: { manifests, entries }, verdict }: Recovery): string {
+  // An incomplete recovery may not have found all objects, so a total would mislead.
+  if (verdict === 'blocked') return counted(manifests.length, 'object');
+
+  const unneeded = entries.filter(({ why }) => why === 'finished' || why === 'madeAgain').length;
+  const count = `${thousands(manifests.length)} of ${counted(entries.length, 'object')}`;
+  return unneeded > 0 ? `${count} (${thousands(unneeded)} not needed)` : count;
 }
 
 const VOLUME_ADVICE = [
@@ -163,17 +173,19 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
   }
 
   lines.push(
-    labelled('Had no Retain, so the data may be gone', list(erased)),
+    labelled('The reclaim policy was not Retain, so the data may be gone', list(erased)),
     labelled(CHANGE_TEXTS.suspended, list(suspended)),
     labelled('These ServiceAccount tokens stop working', list(entries.filter(isLostToken))),
   );
   if (plan.hasHelmRelease) {
-    lines.push('The next upgrade with Helm 4 needs --server-side=false (see docs/backups.md).');
+    lines.push(
+      'The next upgrade with Helm 4 needs --server-side=false (see docs/backups.md in the manual).',
+    );
   }
 
   lines.push(
     labelled("An ephemeral volume's PVC blocks a new Pod of the same name", list(podClaims)),
-    labelled('Workloads start at once', list(workloads)),
+    labelled('These workloads start as soon as you create them', list(workloads)),
     labelled('helm upgrade creates and runs these finished Jobs again', list(helmJobs)),
   );
   for (const entry of entries) {

@@ -145,7 +145,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await rowMenu(code, /^deployments/, 'Show deleted objects', treeRow(code, deleted));
       const unsaved = code.page.locator('.tab.dirty').first();
       await rowMenu(code, deleted, 'Show manifests for recovery', unsaved);
-      expect(await editorShows(code, '# Printed 1 of 1 object')).toContain('Keep the disks');
+      expect(await editorShows(code, '# Printed 1 of 1 object')).toContain('Protect the disks');
       await code.screenshot('manifests for recovery');
       // The objects are named below the manifests.
       await code.page.locator('.view-line', { hasText: 'Printed' }).first().click();

@@ -106,6 +106,6 @@ async function printRecovery(
   }
 
   // The urgent step has scrolled away by now.
-  if (mayLoseDisks(recovery)) notes.line('Begin with step 1: it keeps the disks.');
+  if (mayLoseDisks(recovery)) notes.line('Begin with step 1: it protects the disks.');
   return recovery.verdict === 'complete' ? ExitCode.done : ExitCode.failed;
 }

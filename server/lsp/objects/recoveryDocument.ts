@@ -20,7 +20,7 @@ import { parseKey } from './openObject';
 const SAVE_ROW =
   'If the object is deleted and its row is still under "Show deleted objects", open that row and save its text: it may be the last copy.';
 const USE_SNAPSHOT =
-  'A snapshot from before the deletion has the whole object. To keep the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
+  'A snapshot from before the deletion has the whole object. To protect the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
 const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
 
 export async function recoveryDocument(

@@ -22,7 +22,7 @@ export function checks({ search }: Recovery, options: AccountOptions, list: List
   ];
   if (rivalVolumes.length > 0) {
     items.push(
-      'Check which volume has your files: a PVC that was made again gets an empty disk, and create does not change a PVC that exists. Pause GitOps first (see docs/backups.md).',
+      'Check which volume has your files: a PVC that was made again gets an empty disk, and create does not change a PVC that exists. Pause GitOps first (see docs/backups.md in the manual).',
     );
   }
 

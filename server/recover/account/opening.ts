@@ -69,12 +69,12 @@ function namespaceLines({ search }: Recovery): string[] {
       ? `, and deletions before the compaction at revision ${oldestRevision} cannot be seen`
       : '';
   const replaced = findReplaced(search);
-  const doubt = 'has new content, and the old one may need an older backup.';
+  const doubt = 'has its new content here. Its old content may need an older backup.';
   const sentences = [`The namespace is not deleted here${unseen}.`];
   if (replaced) sentences.push(replaced.reason);
-  else sentences.push(`An object that was made again after the accident ${doubt}`);
+  else sentences.push(`An object that was recreated after the accident ${doubt}`);
   if (replaced && oldestRevision > 1) {
-    sentences.push(`An object that was made again before that compaction ${doubt}`);
+    sentences.push(`An object that was recreated before that compaction ${doubt}`);
   }
 
   return [

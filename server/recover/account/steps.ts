@@ -17,7 +17,7 @@ const DELETION_COLUMNS =
   'custom-columns=KIND:.kind,NAME:.metadata.name,DELETED:.metadata.deletionTimestamp';
 
 const OLD_LABELS =
-  'If the namespace was created again, first put back its labels (see docs/backups.md).';
+  'If the namespace was created again, first put back its labels (see docs/backups.md in the manual).';
 
 const KEPT_CONTENT =
   'An object that already exists keeps its content, even if someone else made it.';
@@ -71,7 +71,8 @@ export function keepDisks(
   );
   return {
     number: STEP.keepDisks,
-    heading: 'Keep the disks. Run this now in the old cluster, also for Bound volumes',
+    heading:
+      'Protect the disks. Run this now in the cluster that the objects came from, even if the volumes are Bound',
     items,
   };
 }
@@ -204,7 +205,7 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
     items: [
       ...items,
       getClaims(namespaces),
-      'Do not delete that Pod: a StatefulSet would take a new, empty disk. See docs/backups.md.',
+      'Do not delete a Pod that uses a Terminating PVC: a StatefulSet would take a new, empty disk. See docs/backups.md in the manual.',
     ],
   };
 }
@@ -248,7 +249,7 @@ function checkStep({ plan, search }: Recovery, namespaces: readonly string[]): S
   if (hasDisks || lacksClaims) {
     goals.push(`each PVC is Bound to ${hasDisks ? 'its volume in the file' : 'its old volume'}`);
     items.push(
-      'Look at the data too, because an erased disk is also Bound. Another VOLUME is another disk: delete nothing, and see docs/backups.md. If a PVC stays Pending, free its volume again.',
+      'Look at the data too, because an erased disk is also Bound. Another VOLUME is another disk: delete nothing, and see docs/backups.md in the manual. If a PVC stays Pending, free its volume again.',
     );
   }
 

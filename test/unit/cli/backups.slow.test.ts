@@ -244,7 +244,7 @@ it('does not take a SQLite file for a manifest', async () => {
 it('does not take a snapshot whose start is zeroed for a manifest', async () => {
   const path = save('zeroed.db', `${'\0'.repeat(8192)}{"kind":"Pod","apiVersion":"v1"}`);
   const { said } = await run('get pods', path);
-  expect(said).toContain('root of its pages is lost');
+  expect(said).toContain('top-level index is lost');
   expect(said).not.toContain('manifest');
 });
 
@@ -257,7 +257,7 @@ it('recover needs --skip-unreadable for a damaged file, and then suggests only t
     wrongHash,
   );
   expect([code, printed]).toEqual([1, expect.stringContaining('kind: Deployment')]);
-  expect(said).toContain('Do not create them yet');
+  expect(said).toContain('Do not create anything from the file yet');
   for (const text of [refused.said, said]) {
     expect(text.match(/^ {2}kubectl.*/gm)).toEqual([expect.stringContaining('Retain')]);
   }

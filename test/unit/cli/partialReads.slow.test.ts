@@ -158,7 +158,7 @@ describe('with a compaction during the read', () => {
   it('recover says that it was interrupted, and names no flag', async () => {
     const { code, stdout, stderr } = await run('recover -n shop');
     expect([code, stdout]).toEqual([3, '']);
-    expect(stderr).toMatch(/^1\. Keep the disks[^]*compacted during the recovery/);
+    expect(stderr).toMatch(/^1\. Protect the disks[^]*compacted during the recovery/);
     expect(stderr).not.toContain('--revision');
   });
 
@@ -167,6 +167,6 @@ describe('with a compaction during the read', () => {
     await runThere('get configmaps -A --stream=off');
     const { code, stderr } = await runThere('recover -n shop --revision=2');
     expect([code, stderr]).toEqual([3, expect.stringContaining('has compacted this revision')]);
-    expect(stderr).toMatch(/^1\. Keep the disks/);
+    expect(stderr).toMatch(/^1\. Protect the disks/);
   });
 });

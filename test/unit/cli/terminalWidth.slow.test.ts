@@ -57,6 +57,6 @@ it.each([
   ['configmaps', false],
 ])('ends "recover %s" with the first step only if that keeps disks', async (what, hasStep) => {
   const { notes } = await run(`recover ${what} -n shop --snapshot samples/shop.db`);
-  expect(notes[1]?.startsWith('1. Keep the disks')).toBe(hasStep);
-  expect(notes.at(-1) === 'Begin with step 1: it keeps the disks.').toBe(hasStep);
+  expect(notes[1]?.startsWith('1. Protect the disks')).toBe(hasStep);
+  expect(notes.at(-1) === 'Begin with step 1: it protects the disks.').toBe(hasStep);
 });

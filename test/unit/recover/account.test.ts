@@ -104,8 +104,8 @@ describe('the summary', () => {
 
   it('has the verdict, the disks, the warnings, and then waits, frees, creates and checks', () => {
     expect(text(objects, { revision: 7 }).split('\n')).toEqual([
-      'Printed 4 of 5 objects, as of revision 7. ALL.',
-      expect.stringMatching(/^1\. Keep the disks.*in the old cluster/),
+      'Printed 4 of 5 objects (1 not needed), as of revision 7. ALL.',
+      expect.stringMatching(/^1\. Protect the disks.*in the cluster that the objects came from/),
       retainIn('shop'),
       `${KUBECTL} patch pv/a pv/b -p ${RETAIN}`,
       expect.stringContaining('a wrong context, or that a volume is already deleted'),
@@ -113,15 +113,15 @@ describe('the summary', () => {
       expect.stringContaining('Pause Argo CD, Flux'),
       expect.stringContaining('the old one no longer uses the disks'),
       'About this recovery:',
-      '  Had no Retain, so the data may be gone: persistentvolume/a',
+      '  The reclaim policy was not Retain, so the data may be gone: persistentvolume/a',
       '  Suspended until you set spec.suspend to false: job/migrate',
-      '  Workloads start at once: deployment/web',
-      expect.stringContaining('Skipped ones do not apply'),
+      '  These workloads start as soon as you create them: deployment/web',
+      expect.stringContaining('Steps that do not apply'),
       expect.stringMatching(/^3\. Wait/),
       expect.stringMatching(/get -f FILE --ignore-not-found .*DELETED:.metadata.deletionTimestamp/),
       `${KUBECTL} get namespace/shop`,
       `${KUBECTL} get pvc --namespace=shop`,
-      expect.stringMatching(/Do not delete that Pod.*docs\/backups.md/),
+      expect.stringMatching(/Do not delete a Pod that uses a Terminating PVC.*docs\/backups.md/),
       expect.stringMatching(/^4\. Free/),
       `${KUBECTL} patch pv/a pv/b --type=json -p ${FREE}`,
       '5. Create the objects. AlreadyExists is normal for a volume that you kept:',
@@ -177,7 +177,9 @@ describe('the summary', () => {
   it('has only step 1 if a disk is taken', () => {
     const recovery = { ...recoveryOf(objects), verdict: 'diskTaken' } as const;
     const account = accountLines(recovery, { ...ADVICE, verbose: false }).join('\n');
-    expect(account).toMatch(/^Do not create the objects: a disk is in use.*\n1\. Keep the disks/);
+    expect(account).toMatch(
+      /^Do not create the objects: a disk is in use.*\n1\. Protect the disks/,
+    );
     expect(account).not.toMatch(/FILE|--type=json/);
   });
 });
@@ -390,9 +392,9 @@ it.each<[string, FoundObject[], Gap[]]>([
   ['The snapshot is damaged', [], [{ kind: 'damagedFile' }]],
 ])('ends with "%s" instead of the command', (reason, objects, gaps) => {
   const account = text([web, ...objects], { gaps });
-  expect(account).toMatch(/^Incomplete: printed 1 of/m);
+  expect(account).toMatch(/^The recovery is incomplete .* Printed 1 object/m);
   expect(account.split('\n').slice(-2)).toEqual([
-    'Do not create them yet:',
+    'Do not create anything from the file yet:',
     expect.stringContaining(reason),
   ]);
 });
@@ -691,8 +693,10 @@ describe('what the file lacks', () => {
 
   it('names a paused Deployment, which does not start at once', () => {
     const paused = apps('Deployment', { spec: { paused: true }, status: { replicas: 1 } });
-    expect(lacks([paused])).toMatch(/^.*\n.*paused Deployment.*old data: deployment\/db\n$/);
-    expect(text([paused])).not.toContain('start at once');
+    expect(lacks([paused])).toMatch(
+      /^.*\n.*paused Deployment[^]*older\s+Pods\s+left: deployment\/db\n$/,
+    );
+    expect(text([paused])).not.toContain('start as soon as');
     expect(lacks([apps('DaemonSet', { spec: { paused: true } })])).toBe('');
   });
 
@@ -749,7 +753,9 @@ describe('what the user must check', () => {
     ],
   ])('fails for %j, and still shows create', (search, expected) => {
     expect(text([web], search)).toMatch(expected);
-    expect(text([web], search)).toMatch(/^Needs a check: printed[^]*create -f FILE$/m);
+    expect(text([web], search)).toMatch(
+      /^The recovery needs a check .* Printed[^]*create -f FILE$/m,
+    );
     expect(recoveryOf([web], search).verdict).toBe('needsCheck');
   });
 

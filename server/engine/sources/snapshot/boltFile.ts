@@ -346,6 +346,6 @@ function withoutMeta(fd: number): Error {
   if (start.some((byte) => byte !== 0)) return new BoltError('it is not a bbolt database');
 
   return new UnusableSnapshotError(
-    'it starts with zeros, so the root of its pages is lost; use another copy if you have one',
+    'it starts with zeros, so its top-level index is lost; use another copy if you have one',
   );
 }

@@ -50,7 +50,7 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
     };
 
     if (state === undefined) {
-      throw refusal(describe('the root of its pages is lost, so its keys cannot be found'));
+      throw refusal(describe('its top-level index is lost, so its keys cannot be found'));
     }
 
     const { losses } = state;

@@ -190,7 +190,7 @@ it('names every object in comments that change no manifest', async () => {
   ]);
   const [top, end] = [text.slice(0, text.indexOf('apiVersion')), text.split('# Printed, ')[1]];
   expect(top).toMatch(
-    /^# The namespace is not deleted[^]*^# Printed 5 of 5 .*\n# 1\. Keep the disks/m,
+    /^# The namespace is not deleted[^]*^# Printed 5 of 5 .*\n# 1\. Protect the disks/m,
   );
   expect(top).not.toContain('configmap/a');
   expect(top).toContain('# For earlier deletions, use "Show deleted objects"');

@@ -146,7 +146,7 @@ describe('an unreadable page', () => {
     const data = dataFile(plain);
     await expect(open(file, data.zero(data[name]))).rejects.toMatchObject({
       canSkip: false,
-      message: expect.stringMatching(/^the root of its pages is lost.*running member/) as string,
+      message: expect.stringMatching(/^its top-level index is lost.*running member/) as string,
     });
   });
 

@@ -209,9 +209,9 @@ describe('a file that changes after it was opened', () => {
 describe('damage', () => {
   it.each<[string, Parameters<typeof boltFile>[0], string]>([
     ['no bucket of keys', { other: [] }, 'it is a bbolt database, but not one of etcd'],
-    ['a bucket that is too short', { key: Buffer.alloc(4, 1) }, 'the root of its pages is lost'],
-    ['an inline bucket without a page', { key: Buffer.alloc(20) }, 'the root of its pages is lost'],
-    ['keys out of order', { key: [put(3), put(2)] }, 'the root of its pages is lost'],
+    ['a bucket that is too short', { key: Buffer.alloc(4, 1) }, 'its top-level index is lost'],
+    ['an inline bucket without a page', { key: Buffer.alloc(20) }, 'its top-level index is lost'],
+    ['keys out of order', { key: [put(3), put(2)] }, 'its top-level index is lost'],
     [
       'keys that are no revisions',
       { key: [[Buffer.from('a'), put(2)[1]]] },
