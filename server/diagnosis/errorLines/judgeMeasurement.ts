@@ -39,7 +39,7 @@ const FIND_TRACE = "The API server's trace of this request (-v=2) may show the s
 const PHASES: Readonly<Record<Phase, Verdict>> = {
   queue: [
     'waiting for a seat of flow control: other requests filled its priority level',
-    'Find who takes the seats of that priority level with "etcd-list audit".',
+    'Find the clients that fill that priority level, with "etcd-list audit".',
   ],
   authentication: [
     'authentication, before the request reached storage',

@@ -58,9 +58,8 @@ function victimText(found: Contrast, name: TraitNamer): string {
   const { traits, suffering, others } = found;
   const withTraits = `${thousands(suffering.matching)} of ${thousands(suffering.matching + others.matching)}`;
   const exceptions = suffering.count - suffering.matching;
-  const without = counted(exceptions + others.count - others.matching, 'other');
-  const withoutTraits = `${exceptions === 0 ? 'none' : thousands(exceptions)} of the ${without}`;
-  return `${traitsText(traits, name, 'requests')} suffered: ${withTraits} ${sufferedText(found)}, and ${withoutTraits}`;
+  const without = counted(exceptions + others.count - others.matching, 'other request');
+  return `${withTraits} ${traitsText(traits, name, 'requests')} ${sufferedText(found)}, compared with ${thousands(exceptions)} of ${without}`;
 }
 
 function sufferedText({ kind, slowMs }: Contrast): string {

@@ -52,8 +52,9 @@ export const CLIENT_REASONS: readonly Reason[] = [
     quote: /the server has received too many requests/i,
     title: () => 'flow control rejects requests',
     meaning:
-      'Their priority level has no free seat, and no room in its queues. A server that shuts down, or a proxy, may send 429 too.',
-    advice: 'Find who takes the seats of that priority level.',
+      'Under API Priority and Fairness, the priority level of these requests is at its concurrency limit, and has no room in its queues. A server that shuts down, or a proxy, may send 429 too.',
+    advice:
+      'Find the clients that fill that priority level, with "etcd-list overview" or "etcd-list audit".',
   },
   {
     id: 'quota',

@@ -205,9 +205,9 @@ describe('the version', () => {
       ) + event('list', '/api/v1/pods', 'lark', 'lark/1');
     const { printed, said } = await run(['audit', '-', '--keys=pods=1234'], log);
     expect(printed).toMatch(/ 0 +~1,234 +lark/);
-    expect(said).toContain('this is for Kubernetes 1.30, from the log');
+    expect(said).toContain('the estimates are for Kubernetes 1.30 (version from the log)');
     const older = await run(['audit', '-'], log.replace('v1.30.9', 'v1.29.4'));
-    expect(older.said).toContain('this is for Kubernetes 1.29, from the log');
+    expect(older.said).toContain('the estimates are for Kubernetes 1.29 (version from the log)');
     expect(older.said).toContain('This explains 1.30, the nearest supported version');
   });
 });

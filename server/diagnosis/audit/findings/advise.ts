@@ -366,7 +366,9 @@ export function adviseThrottled(
   }
 
   if (!isStorm) {
-    return advice('Find who takes the seats of its priority level, and check that it has enough.');
+    return advice(
+      "Find the clients that fill its priority level, and check that level's concurrency limit.",
+    );
   }
 
   return category === 'kubernetes'

@@ -95,7 +95,7 @@ export function howOftenText(rows: readonly CountedRow[], count = countOf(rows))
 /** The symptoms that a client can cause in others, the worst first. */
 const HARMS = ['failing', 'throttled', 'slow'] as const;
 
-/** The worst that other programs suffered, such as `579 requests of others got 429 from 23:43`. */
+/** The worst that other programs suffered, such as `579 requests from other clients got 429 from 23:43`. */
 export function harmFigure(
   { demand, symptoms }: ClientCause,
   logTimes: Period | undefined,
@@ -111,7 +111,7 @@ export function harmFigure(
     const since = datesOf(rows)?.since ?? 0;
     const isLater = since - demand.episode.since > TIME_SLACK_MS;
     const from = isLater ? ` from ${episodeClock(demand.episode, logTimes)(since)}` : '';
-    return `${counted(countOf(rows), 'request')} of others ${outcomeText(kind, meanMs(rows))}${from}`;
+    return `${counted(countOf(rows), 'request')} from other clients ${outcomeText(kind, meanMs(rows))}${from}`;
   }
 
   return undefined;

@@ -81,7 +81,7 @@ function findDrop({ cause, times, bucketMs }: CauseContext): Drop | undefined {
   return traffic.isSlowOnly ? undefined : { during: rate, after };
 }
 
-/** Says on a card when a cause occurred: `since 19:39 UTC, ongoing` or `19:30–19:38 UTC, then 93 % less`. */
+/** Says on a card when a cause occurred: `since 19:39 UTC, ongoing` or `19:30–19:38 UTC, then stopped`. */
 function cardWhen(context: CauseContext): string {
   const { cause, times } = context;
   const [worst, count] = [withKnownEnds(cause.episode, context), cause.episodes.length];
@@ -96,10 +96,10 @@ function cardWhen(context: CauseContext): string {
 }
 
 function endText(drop: Drop | undefined): string {
-  if (drop === undefined || drop.after >= drop.during) return 'over';
-  if (drop.after === 0) return 'then none';
-  if (drop.after < ALMOST_NONE * drop.during) return 'then almost none';
-  return `then ${shareText(drop.during - drop.after, drop.during)} less`;
+  if (drop === undefined || drop.after >= drop.during) return 'ended';
+  if (drop.after === 0) return 'then stopped';
+  if (drop.after < ALMOST_NONE * drop.during) return 'then almost stopped';
+  return `then ${shareText(drop.during - drop.after, drop.during)} fewer requests`;
 }
 
 function dropText({ during, after }: Drop): string {

@@ -21,7 +21,7 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: "audit's totals, and a table row that wraps. The same figures are in total, from, to and callers.",
   },
   {
-    text: /^note: to see the keys and bytes, add --endpoints/,
+    text: /^note: to see how many keys and bytes the lists read, add --endpoints/,
     from: BOTH,
     why: "It is about columns of audit's table. The tool reads only files.",
   },

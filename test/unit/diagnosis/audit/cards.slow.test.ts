@@ -82,14 +82,14 @@ describe('the cards of an audit', () => {
     const print = async (...flags: string[]) =>
       (await runCommand(['audit', recordedLog({ name: 'crowded-level' }), ...flags])).stdout;
     expect(victims[0]?.causedBy).toBe('report-builder');
-    expect(await print()).toContain('19 requests of others got 429');
+    expect(await print()).toContain('19 requests from other clients got 429');
     expect(await print()).not.toContain(victims[0]!.title);
     expect(await print('--verbose')).toContain(victims[0]!.title);
   });
 
   it('name the accounts of a crowded priority level, although most other requests are theirs too', async () => {
     expect((await audit('crowded-level')).findings[0]?.contrast?.text).toBe(
-      'requests from the group system:serviceaccounts:tools suffered: 97 of 217 were throttled, and none of the 34 others',
+      '97 of 217 requests from the group system:serviceaccounts:tools were throttled, compared with 0 of 34 other requests',
     );
   });
 

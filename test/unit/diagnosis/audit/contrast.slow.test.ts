@@ -377,7 +377,7 @@ it('says who is throttled, and blames nobody for it', async () => {
   expect(findings).toMatchObject([{ kind: 'throttled', title: 'red is throttled' }]);
   expect(findings[0]?.figures).toEqual(['72 requests got 429']);
   expect(findings[0]?.contrast?.text).toMatch(
-    /^requests from red suffered: 72 of 72 were throttled, and none of/,
+    /^72 of 72 requests from red were throttled, compared with 0 of/,
   );
 });
 

@@ -228,7 +228,7 @@ describe('a cause that goes on', () => {
 it('says on a card if the share of the load is for a part of the log', async () => {
   const { findings } = await reportOn(lister('burst', INCIDENT), lister('steady', { every: 5 }));
   expect(findings.map(({ figures }) => figures[1]?.replace(/^\d+/, 'N'))).toEqual([
-    'N % of the load then',
+    'N % of the load in that period',
     'N % of the load',
   ]);
 });

@@ -360,8 +360,8 @@ describe('the first rows', () => {
     const shown = programsShown(report, 7);
     expect(shown.slice(0, 2)).toEqual(['writer11', 'writer10']);
     expect(shown.slice(2, -1).sort()).toEqual(['finder', 'kube-scheduler', 'reaper', 'tail']);
-    expect(shown.at(-1)).toBe("Kubernetes' routine");
-    expect(programsShown(report, 3)).toEqual(['writer11', 'finder', "Kubernetes' routine"]);
+    expect(shown.at(-1)).toBe('Routine Kubernetes work');
+    expect(programsShown(report, 3)).toEqual(['writer11', 'finder', 'Routine Kubernetes work']);
   });
 
   it("begin with the first finding's, even if a leader then has no room", async () => {

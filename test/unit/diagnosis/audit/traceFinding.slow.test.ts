@@ -40,7 +40,7 @@ describe('a storm of two minutes in a long log', async () => {
 
   it("folds Kubernetes' routine into one row of the page", () => {
     const row = programTable(report).rows.find(({ item }) => item?.isRoutine);
-    expect(row?.cells[0]?.text).toBe("Kubernetes' routine (2 programs)");
+    expect(row?.cells[0]?.text).toBe('Routine Kubernetes work (2 programs)');
     expect(row?.children).toHaveLength(2);
   });
 });
@@ -59,7 +59,7 @@ it('puts the requests that a dead webhook fails first, although they are the lig
   );
   expect(report.findings[0]?.trace?.measure).toBe('unfinished');
   const { rows } = auditRequestTable(report, { top: 2, isVerbose: false, hasCounts: false });
-  expect(rows.map(({ cells }) => cells.at(-2)?.text)).toEqual(['saver', "Kubernetes' routine"]);
+  expect(rows.map(({ cells }) => cells.at(-2)?.text)).toEqual(['saver', 'Routine Kubernetes work']);
   expect(rows[0]?.cells.at(-1)?.text).toMatch(/\(30 → 3\d\/min, 60 failed/);
   expect(chartLines(report, report.findings, false)[1]).toMatch(/█·+ {2}failed$/);
 });

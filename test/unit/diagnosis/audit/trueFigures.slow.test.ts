@@ -170,12 +170,14 @@ it('says that its count of writes leaves out those that failed', async () => {
     { ...writes, to: 30 },
     { ...writes, from: 30, to: 35, more: { code: 409 } },
   );
-  expect(logCoverageText(report)).toContain('35 requests (30 accepted write requests, 5 refused)');
+  expect(logCoverageText(report)).toContain(
+    '35 requests (5 refused), including 30 accepted write requests',
+  );
 });
 
 it('does not call writes successful if the log has no statuses', async () => {
   const report = await reportOn({ ...writes, to: 30, more: { code: undefined } });
-  expect(logCoverageText(report)).toContain('30 requests (30 write requests)');
+  expect(logCoverageText(report)).toContain('30 requests, including 30 write requests');
 });
 
 it('does not call them successful either if a list of such a log ran into the time limit', async () => {
@@ -189,7 +191,7 @@ it('does not call them successful either if a list of such a log ran into the ti
     more,
   };
   const report = await reportOn({ ...writes, to: 30, more }, list);
-  expect(logCoverageText(report)).toContain('31 requests (30 write requests, 1 failed)');
+  expect(logCoverageText(report)).toContain('31 requests (1 failed), including 30 write requests');
 });
 
 describe('refusals soon after the server starts', () => {
