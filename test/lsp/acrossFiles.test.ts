@@ -252,7 +252,7 @@ it('points to the near miss, and offers a fix', async () => {
   });
   expect(actions.map(({ title }) => title)).toEqual([
     'Did you mean carts?',
-    'Ignore selects-no-pod here',
+    'Ignore the check "selects-no-pod" here',
   ]);
 });
 

@@ -304,7 +304,7 @@ describe('hovers and counts', () => {
     await expect
       .poll(async () => withoutLinks(await hover('service.yaml', 'app:')).split('\n\n'))
       .toEqual([
-        '**In prod**',
+        '**In the connection "prod"**',
         'Selects all 5 Pods in shop by:',
         '- label **app** is **orders**',
         'Matches: 3 of Deployment orders, 2 of Job orders-migrate.',
@@ -361,7 +361,7 @@ describe('hovers and counts', () => {
     await expect
       .poll(() => hover('api.yaml', 'tier:'))
       .toMatch(
-        /In prod[^]*Selects 3 of 5 Pods[^]*In the files\*\*\n\nThe mark on this selector is about/,
+        /In the connection "prod"[^]*Selects 3 of 5 Pods[^]*In the files\*\*\n\nThe mark on this selector is about/,
       );
   });
 

@@ -29,7 +29,10 @@ export function ignoreActions(
     const indent = text.slice(start, skipBlanks(text, start, text.length));
     const comment = commentOf(`etcd-list-ignore ${code}`, { start, indent });
     if (comment === undefined) return [];
-    return [spanFix(`Ignore ${code} here`, { start, end: start }, comment + lineEnd, false)];
+
+    return [
+      spanFix(`Ignore the check "${code}" here`, { start, end: start }, comment + lineEnd, false),
+    ];
   };
 }
 

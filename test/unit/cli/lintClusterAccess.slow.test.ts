@@ -191,6 +191,6 @@ it("names first the namespace of a policy's peer, if every list there was refuse
   expect(output.split('\n').filter((line) => line.startsWith('Not checked'))).toEqual([
     `Not checked in egde, since ${REFUSED}`,
     'Not checked, since you may not list them: namespaces (cluster-wide)',
-    'Not checked: 2 selectors with no match among the objects that were read',
+    '2 selectors match nothing that was read, but might match objects that were not read',
   ]);
 });

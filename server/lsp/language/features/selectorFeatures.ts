@@ -91,7 +91,7 @@ export async function hoverSelector(
   const mark = isMatch && isMissExplained(selector, diagnostics) ? MARK_IS_ABOUT_FILES : undefined;
   const inFiles = [rendered?.value, named?.text, mark].filter(Boolean);
   const paragraphs = [
-    `**In ${escapeMarkdown(connection.name)}**`,
+    `**In the connection "${escapeMarkdown(connection.name)}"**`,
     words,
     counted,
     owners,

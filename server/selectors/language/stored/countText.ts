@@ -51,8 +51,11 @@ const totalText = ({ coverage, resource }: LabelIndex): string =>
 
 /** The count for an inlay hint, such as `(7 Pods)`. A bare number would look like part of the value before it. */
 export function inlayText(count: number, index: LabelIndex): string {
-  return `(${index.isExact ? formatCount(count, index.resource.noun) : matchShareText(count, index)})`;
+  return `(${countWithNoun(count, index)})`;
 }
+
+export const countWithNoun = (count: number, index: LabelIndex): string =>
+  index.isExact ? formatCount(count, index.resource.noun) : matchShareText(count, index);
 
 /** What a selector matches: `12 of 4,210 Pods in web`, `about 1,200 of 4,210 Pods in web`. */
 export function matchText(count: number, index: LabelIndex): string {

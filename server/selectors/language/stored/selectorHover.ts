@@ -17,6 +17,7 @@ import type { EmptyMeaning, SelectorInfo, SelectorRequirement } from '../model';
 import { escapeMarkdown } from '../tokenMarkdown';
 import { internalFieldName } from './completionItems';
 import {
+  countWithNoun,
   coverageText,
   exactText,
   inlayText,
@@ -224,7 +225,7 @@ function requirementText(
   // For a single requirement, the first line of the hover already has the count.
   const isAlone = selector.requirements.length === 1 && countMatches(selector, index) !== undefined;
   const count = isAlone ? undefined : countRequirement(requirement, selector, index);
-  const share = count === undefined ? undefined : shortShare(count, index);
+  const share = count === undefined ? undefined : `matches ${countWithNoun(count, index)}`;
   const counts = [share, missingLabelText(requirement, index)].filter((each) => each !== undefined);
   return counts.length === 0 ? words : `${words}: ${escapeMarkdown(counts.join(', '))}`;
 }

@@ -26,7 +26,7 @@ export function explainSyntaxError(
     explainUnclosed(text, document, error);
   if (knownFault !== undefined) return knownFault;
 
-  const instruction = INSTRUCTIONS.get(error.code) ?? 'Correct the YAML here';
+  const instruction = INSTRUCTIONS.get(error.code) ?? 'Correct the syntax here';
   return {
     message: `${instruction}: ${lowerFirst(withoutSource(error.message))}.`,
     span: wordAt(text, error.pos[0]),
@@ -199,7 +199,8 @@ function lineEnd(text: string, position: number): number {
 
 /** Removes the quoted source text from a parser's message, since it may be a password. */
 function withoutSource(message: string): string {
-  return message.replace(/: .*|(?<=^Invalid escape sequence) .*/s, '');
+  // A colon after a space is part of the sentence, as in "Missing , or : between".
+  return message.replace(/(?<! ): .*|(?<=^Invalid escape sequence) .*/s, '');
 }
 
 /**

@@ -111,7 +111,8 @@ function typeOf(node: YamlNode | undefined): ActualType | undefined {
 }
 
 function typeMessage(actual: ActualType, { type, goField, goType }: ExpectedType): string {
-  const message = `Must be a ${type}, not a ${actual.type}.`;
+  const wanted = type === 'map' ? 'map of "key: value" pairs' : type;
+  const message = `Must be a ${wanted}, not a ${actual.type}.`;
   if (goField === undefined || goType === undefined) return message;
   return `${message} json: cannot unmarshal ${actual.json} into Go struct field ${goField} of type ${goType}`;
 }

@@ -128,7 +128,7 @@ describe('fixes', () => {
     const { actions } = await actionsAt(text, { only: [CodeActionKind.QuickFix] });
     expect(actions).toMatchObject([
       { title: 'Remove spaces', isPreferred: true, diagnostics: [] },
-      { title: 'Ignore label-value here', isPreferred: false, diagnostics: [] },
+      { title: 'Ignore the check "label-value" here', isPreferred: false, diagnostics: [] },
     ]);
     const diagnostic: Diagnostic = {
       source: 'etcd LIST',
@@ -179,7 +179,10 @@ describe('fixes', () => {
         wide,
         diagnostics: [none],
       });
-      expect(titles).toEqual(['Did you mean app? (3 Pods)', 'Ignore selects-nothing here']);
+      expect(titles).toEqual([
+        'Did you mean app? (3 Pods)',
+        'Ignore the check "selects-nothing" here',
+      ]);
       expect(actions[0]).toMatchObject({ isPreferred: false, diagnostics: [none] });
     }
   });

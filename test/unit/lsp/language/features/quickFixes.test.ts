@@ -62,7 +62,9 @@ describe('Ignore', () => {
   async function ignored(name: string, text: string): Promise<string[]> {
     const found = findings(name, text).find(({ code }) => code === 'contradiction');
     const fixes = await fixesAt(name, text, found!.span);
-    return fixes.filter(({ title }) => title.startsWith('Ignore contr')).map(({ after }) => after);
+    return fixes
+      .filter(({ title }) => title.startsWith('Ignore the check "contr'))
+      .map(({ after }) => after);
   }
 
   it.each([

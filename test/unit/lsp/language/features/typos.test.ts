@@ -184,7 +184,7 @@ describe.each([
     // A workload's own selector gets no fix.
     const respelled = code === 'template-labels' ? [] : [text.replace(typo, meant)];
     expect(starting('Did you mean').map(([, fixed]) => fixed)).toEqual(respelled);
-    expect(starting('Ignore').map(([title]) => title)).toEqual([`Ignore ${code} here`]);
+    expect(starting('Ignore').map(([title]) => title)).toEqual([`Ignore the check "${code}" here`]);
     const ignored = starting('Ignore')[0]?.[1] ?? '';
     expect((await open(ignored, { name, index })).marks).toEqual([]);
   });

@@ -534,7 +534,9 @@ describe("a ServiceMonitor whose targetPort misspells a container's port", () =>
     const [found, ...others] = check(text);
     expect([found?.code, others]).toEqual(['selects-no-service', []]);
     expect(text.slice(found?.span.start, found?.span.end)).toBe('metircs');
-    expect(found?.message).toMatch(/none is metircs: Deployment cart \(line \d+\) has metrics\.$/);
+    expect(found?.message).toMatch(
+      /no container has the port metircs: Deployment cart \(line \d+\) has metrics\.$/,
+    );
   });
 
   it.each<[string, Files]>([

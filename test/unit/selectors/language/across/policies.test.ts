@@ -85,8 +85,8 @@ describe('the podSelector of a NetworkPolicy', () => {
   const ALLOWS = policy(`${pods('app: crat')}, ingress: [{}]`);
 
   it.each([
-    ['no rules', policy(pods('app: crat')), 'fails open: it blocks nothing'],
-    ['rules', ALLOWS, 'fails open, unless'],
+    ['no rules', policy(pods('app: crat')), 'the policy blocks nothing'],
+    ['rules', ALLOWS, 'does not protect these Pods. If another policy'],
     [
       'a default deny',
       ALLOWS + policy('podSelector: {}', 'deny'),
@@ -95,7 +95,7 @@ describe('the podSelector of a NetworkPolicy', () => {
     [
       'a default deny of egress',
       ALLOWS + policy('podSelector: {}, policyTypes: [Egress]', 'deny'),
-      'fails open, unless',
+      'does not protect these Pods. If another policy',
     ],
   ])('says what a miss does with %s', (_, text, effect) => {
     const found = check({ 'a/p.yaml': text, 'a/w.yaml': CART });

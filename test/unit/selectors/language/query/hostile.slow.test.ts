@@ -223,7 +223,7 @@ describe('YAML', () => {
     [
       'of quotes',
       '"',
-      /^(?:Must be a mapping|Correct the YAML here: unexpected double-quoted-scalar)/,
+      /^(?:Must be a mapping|Correct the syntax here: unexpected double-quoted-scalar)/,
     ],
     ['of colons', ':\n', /^(?:Unknown field|Missing resource)/],
     ['of merges', '<<: {a: b}\n', /^Missing resource/],

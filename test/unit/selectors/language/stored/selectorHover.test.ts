@@ -143,10 +143,10 @@ describe('a hover', () => {
       [
         'Selects 3 of 20 Pods in web by:',
         '',
-        '- label **app** is anything but **nginx**; objects without the label match too: 8, 5 without the label',
-        '- label **tier** is neither **db** nor **web**; objects without the label match too: 15, 15 without the label',
-        '- label **gone** is missing: 20',
-        '- field **spec.host** is **node-1**: 12',
+        '- label **app** is anything but **nginx**; objects without the label match too: matches 8 Pods, 5 without the label',
+        '- label **tier** is neither **db** nor **web**; objects without the label match too: matches 15 Pods, 15 without the label',
+        '- label **gone** is missing: matches 20 Pods',
+        '- field **spec.host** is **node-1**: matches 12 Pods',
       ].join('\n'),
     );
   });

@@ -110,8 +110,8 @@ describe('a value of the wrong type', () => {
   });
 
   it.each([
-    [policy('app=web'), 'app=web', 'Must be a map, not a string.'],
-    [policy('[app]'), '[app]', 'Must be a map, not a list.'],
+    [policy('app=web'), 'app=web', 'Must be a map of "key: value" pairs, not a string.'],
+    [policy('[app]'), '[app]', 'Must be a map of "key: value" pairs, not a list.'],
     [
       pod(
         'affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {topologyKey: a}}}',
