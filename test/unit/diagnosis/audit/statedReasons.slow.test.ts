@@ -173,7 +173,7 @@ describe('a client that repeats a refused request is the program', () => {
     expect(findings).toMatchObject([
       { kind: 'refused', program: 'heron', basis: 'stated', reason },
     ]);
-    expect(findings[0]?.summary).not.toContain('seats');
+    expect(findings[0]?.summary).not.toMatch(/seats|concurrency limit/);
   });
 
   it('says why a kubelet may not read an object', async () => {

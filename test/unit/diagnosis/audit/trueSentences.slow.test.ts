@@ -179,7 +179,7 @@ it("says on a client's card when the harm began, if that was later than its load
   );
   expect(findings[0]?.when).toMatch(/^10:05:00–/);
   expect(episodes[0]?.since).toBe(START + 325_000);
-  expect(findings[0]?.figures).toContain('175 requests of others got 429 from 10:05:25');
+  expect(findings[0]?.figures).toContain('175 requests from other clients got 429 from 10:05:25');
 });
 
 it('does not count lists of over a second as slow, when it says who suffered', async () => {
@@ -189,7 +189,7 @@ it('does not count lists of over a second as slow, when it says who suffered', a
     { ...lists, program: 'wren', ms: 2000 },
   );
   expect(findings[0]?.contrast?.text).toMatch(
-    /^requests from heron suffered: 20 of 20 were slow, and none of the \d+ others$/,
+    /^20 of 20 requests from heron were slow, compared with 0 of \d+ other requests$/,
   );
 });
 

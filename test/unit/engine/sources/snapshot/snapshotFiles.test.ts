@@ -107,7 +107,7 @@ describe('a damaged snapshot', () => {
     const { code, said } = await getPods(save('half.db', small.subarray(0, 3 * 4096)));
     expect([code, said]).toEqual([
       2,
-      expect.stringContaining('cut off, and the root of its pages is lost'),
+      expect.stringContaining('cut off, and its top-level index is lost'),
     ]);
   });
 
