@@ -12,7 +12,7 @@ const FIGURE = /\d[\d.,]*(?: (?:[kMG]?B|ms|µs|s|min)\b)?/g;
 
 /** Lines that hold no sentence. */
 const CHART = /[▁-█^]{3}/;
-const HEADING = /^[A-Z][a-z ]{1,25}:$/;
+const HEADING = /^(?:[A-Z]|API)[a-z ]{1,25}:$/;
 const TABLE_ROW = /^(?![✓✕?⚠ℹ]) *\S.*(?: {2}\S.*){3}/;
 
 /** A tool names files by their whole path. */

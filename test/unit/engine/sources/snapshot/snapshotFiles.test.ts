@@ -154,7 +154,7 @@ describe('--snapshot', () => {
   it('says what the CSV of usage leaves out', async () => {
     const flags = ['--root=/other', '--snapshot', save('plain.db', small)];
     const { said } = await run('usage', '-o', 'csv', ...flags);
-    expect(said).toMatch(/CSV leaves out \d+ keys outside \/registry/);
+    expect(said).toMatch(/CSV leaves out \d+ keys outside \/other\//);
   });
 
   it.each([
