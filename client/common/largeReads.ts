@@ -1,3 +1,4 @@
+import { resourceText } from '#common/text/keyPrefix';
 import type { ReadQuestion } from '#protocol/queries/unlimited';
 import { confirmed } from './notices';
 
@@ -16,7 +17,8 @@ export class LargeReads {
     if (this.agreed.has(key)) return true;
 
     const button = isRest ? 'Read the rest' : 'Read everything';
-    const question = `${text} If you agree, you will not be asked again for ${resource.trim()} on this connection.`;
+    const ifCancelled = isRest ? ' If you cancel, you keep the rows that you already have.' : '';
+    const question = `${text} If you agree, you will not be asked again for ${resourceText({ resource }).trim()} on this connection.${ifCancelled}`;
     const isAgreed = await confirmed(question, button).finally(this.afterDialog);
     if (isAgreed) this.agreed.add(key);
     return isAgreed;

@@ -12,7 +12,7 @@ export function showDone(text: string): void {
 /** `what` follows the word "Copied". `difference` says how a command differs from its list. */
 export function showCopied(what: string, difference = ''): void {
   if (difference === '') showDone(`Copied ${what}`);
-  else window.setStatusBarMessage(`Copied ${what}: ${difference}`, DIFFERENCE_MS);
+  else window.setStatusBarMessage(`Copied ${what}. Unlike your list: ${difference}`, DIFFERENCE_MS);
 }
 
 /** Copies the text, and confirms it in the status bar. */

@@ -63,7 +63,7 @@ export const prompts: Prompts = {
   ...importPrompts,
   endpoints: async (refused) =>
     askText({
-      title: `${title} (1/2)`,
+      title: refused ? `etcd LIST: Endpoints of "${refused.name}"` : `${title} (1/2)`,
       prompt: refused?.sentence ?? 'Enter etcd endpoints, separated by commas',
       ...(refused && { value: refused.endpoints }),
       placeHolder: '127.0.0.1:2379',

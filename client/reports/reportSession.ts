@@ -181,7 +181,7 @@ export abstract class ReportSession<Report> {
   private offerOther({ open }: ConnectionGone): string {
     const offer = open && this.canRead(open.source) ? open : undefined;
     this.offered = offer?.source;
-    return offer ? `Read ${plainText(offer.name)}` : 'Read another connection…';
+    return offer ? `Read "${plainText(offer.name)}"` : 'Read another connection…';
   }
 
   private setNewReport(report: Report | null, readAt = Date.now()): void {

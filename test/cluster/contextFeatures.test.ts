@@ -148,7 +148,9 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     const { onEtcd: direct } = await etcd.request('etcdList/decodeToken', params);
     const { onEtcd: served } = await reader.request('etcdList/decodeToken', params);
     expect(served).toMatchObject({ kind: 'elsewhere', title: direct?.title });
-    expect(served?.detail).toContain(`${direct?.detail} The revision was tested on pods`);
+    expect(served?.detail).toContain(
+      `${direct?.detail} A token does not name its resource, so the revision was tested on pods`,
+    );
   });
 
   it('completes labels with the same counts, and gives no counts for non-metadata fields', async () => {

@@ -192,7 +192,7 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       await page.getByRole('button', { name: /Refresh|again/ }).click();
       await page.getByText('The connection "kubeadm" was renamed, changed or removed.').waitFor();
       await code.screenshot('a page of a renamed connection');
-      await page.getByRole('button', { name: 'Read control' }).press('Enter');
+      await page.getByRole('button', { name: 'Read "control"' }).press('Enter');
       const next = await code.panelFrame('Diagnosis: control');
       await next.getByText('control works: no check failed.').waitFor();
     });

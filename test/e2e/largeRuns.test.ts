@@ -69,7 +69,11 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       const code = workbench();
       await code.openFile('maps.etcdlist');
       await code.page.locator('.codelens-decoration a', { hasText: 'Run all' }).first().click();
-      await answer(/^Read 20 MB for 100 ConfigMaps so far, with 30 more/, 'Cancel', 'query file');
+      await answer(
+        /^This list has read 20 MB for 100 ConfigMaps so far, with 30 more/,
+        'Cancel',
+        'query file',
+      );
       await pageSays(code, 'results.txt', /stopped/i);
       await code.screenshot('query file after a no');
       await code.palette('View: Close All Editors');
@@ -82,7 +86,11 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.run({ resource: 'configmaps', namespace: 'shop', limit: '10' });
       await expireRevisions();
       await watch.click();
-      await answer(/^Read 20 MB for 100 ConfigMaps so far\. Read the rest/, 'Cancel', 'watch');
+      await answer(
+        /^This list has read 20 MB for 100 ConfigMaps so far\. Read the rest/,
+        'Cancel',
+        'watch',
+      );
       await until('the end of the watch', async () => !(await watch.isChecked()));
       await panel.footerSays(/^10 of 130 rows/);
       await code.screenshot('watch after a no');
@@ -92,7 +100,11 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       const code = workbench();
       await panel.run({ limit: '10' });
       await panel.button('Fetch all pages').click();
-      await answer(/^Read another 20 MB for 100 ConfigMaps so far, with 20 /, 'Cancel', 'panel');
+      await answer(
+        /^This list has read 20 MB for 100 ConfigMaps since you continued it, with 20 /,
+        'Cancel',
+        'panel',
+      );
       await panel.footerSays(/^110 rows · stopped/);
       await code.screenshot('panel after a no');
       await panel.menu('Export', /^Rows as CSV…/);

@@ -140,7 +140,7 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       await page.locator('#refresh').press('Enter');
       await page.getByText(`The connection "dev" ${GONE}`).waitFor();
       await code.screenshot('page of a changed connection');
-      await page.getByRole('button', { name: 'Read dev' }).press('Enter');
+      await page.getByRole('button', { name: 'Read "dev"' }).press('Enter');
       await expect.poll(() => code.page.getByRole('tab', { name: /^What fills/ }).count()).toBe(2);
 
       const recent = treeRow(code, /^pods\b.*\sdev · /s);
@@ -149,7 +149,7 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       const panel = await ListPanel.find(code);
       await panel.frame.locator('.intended').getByText(`the etcd "dev", which ${GONE}`).waitFor();
       await code.screenshot('run of a changed connection');
-      await panel.untilEnded(() => panel.button('Run on dev').press('Enter'));
+      await panel.untilEnded(() => panel.button('Run on "dev"').press('Enter'));
       await panel.row('of-two').waitFor();
     });
 
@@ -169,7 +169,7 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       );
       await code.page.keyboard.press('Enter');
       await panel.frame.locator('.intended').getByText(`the etcd "dev", which ${GONE}`).waitFor();
-      await panel.follow('Run on prod');
+      await panel.follow('Run on "prod"');
     });
 
     it('offers to search for deleted objects again after a switch', async () => {

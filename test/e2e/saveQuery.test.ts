@@ -12,7 +12,7 @@ const files = { 'team.etcdlist': 'kubectl get nodes' };
 const settings = { 'etcdList.demoPods': 2000, 'files.autoSave': 'off' };
 
 const labels = 'app in (nginx, redis),!canary';
-const saved = `### pods -l ${labels}\n# Saved from the demo cluster.\nlist pods -A -l '${labels}' --limit=7\n`;
+const saved = `### pods -l ${labels}\n# Saved from the demo cluster. The query runs on whichever connection is open.\nlist pods -A -l '${labels}' --limit=7\n`;
 
 const save = (panel: ListPanel): Promise<void> => panel.pressInMore('Save as query');
 

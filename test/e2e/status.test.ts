@@ -178,7 +178,9 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       await code.statusBarItem(/^etcd new · no RangeStream$/).waitFor();
       await treeRow(code, /^new/).filter({ hasText: 'etcd 3.4.' }).waitFor();
       expect(await statusTooltip(code, /^etcd new ·/, /Another etcd/)).toContainEqual(
-        expect.stringMatching(/^Another etcd now answers at \S+ \(version 3\.4\.\d+, was 3\.7\./),
+        expect.stringMatching(
+          /^The etcd at \S+ has changed its version, .* \(version 3\.4\.\d+, was 3\.7\./,
+        ),
       );
       await panel.footerSays(/earlier connection/);
       await expect.poll(() => panel.button('Next page').isDisabled()).toBe(true);

@@ -75,7 +75,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.frame.getByText(wellFormed).waitFor();
     await expect.poll(() => panel.field('Continue token').inputValue()).toBe(goodToken);
     await expect
-      .poll(() => panel.field('start').inputValue())
+      .poll(() => panel.field('Start key (start)').inputValue())
       .toBe(String.raw`web/nginx-009900\x00`);
     const facts = panel.frame.getByRole('table', { name: 'Token details' });
     expect(await facts.innerText()).toContain(String.raw`/registry/pods/web/nginx-009900\x00`);
@@ -85,11 +85,11 @@ describeVSCode([newestVSCode], options, (workbench) => {
   it('get a new verdict as their fields are edited, with a note on revision -1', async () => {
     const code = workbench();
     const panel = await ListPanel.find(code);
-    await fill(panel.field('start'), 'web/x');
+    await fill(panel.field('Start key (start)'), 'web/x');
     await panel.frame.getByText(wellFormed).waitFor();
-    await fill(panel.field('rv'), '0');
+    await fill(panel.field('Revision (rv)'), '0');
     await panel.frame.getByText('Invalid: resourceVersion is zero').waitFor();
-    await fill(panel.field('rv'), '-1');
+    await fill(panel.field('Revision (rv)'), '-1');
     await panel.frame.getByText(/✓ Valid/).waitFor();
     await panel.frame.getByText(/read at the latest revision/).waitFor();
     await panel.button('Copy').click();

@@ -136,13 +136,13 @@ describe('the command line', () => {
     ['of a later resource', tokenAfter('menu'), 'team', 0, /still valid on \S+\n$/],
     ['of an unknown object', tokenAfter('other'), 'team', 0, /Only the revision was checked/],
     ['that has expired', tokenAfter('menu', 2), 'team', 3, /410 Gone/],
-    ['of all namespaces', tokenAfter('web/web-1'), 'team', 1, /give the list's prefix/],
+    ['of all namespaces', tokenAfter('web/web-1'), 'team', 1, /not allowed to list every resource/],
     [
       'if the context names no namespace',
       tokenAfter('web-1'),
       'plain',
       1,
-      /give the list's prefix/,
+      /not allowed to list every resource/,
     ],
   ])('checks a token %s', async (_, token, context, exitCode, text) => {
     const { code, stderr } = await run(`token check ${token} --context ${context}`);

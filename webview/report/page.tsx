@@ -27,7 +27,7 @@ const UNREADABLE: ReportStatus = { ...IDLE, text: 'Cannot show these figures. Re
 
 const OUTDATED_TEXTS = {
   reload: 'before the window was reloaded',
-  failure: 'before the read that failed',
+  failure: 'and kept because the latest read failed',
 };
 
 export function startPage<Shown, Action>(Page: FunctionComponent<PageProps<Shown, Action>>): void {

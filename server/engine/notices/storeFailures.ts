@@ -160,12 +160,19 @@ function unreadableText(_: string, remedies: Remedies, error: StoreError): strin
   return [...all.slice(0, MAX_NAMED_OBJECTS), ...more, remedies.skipUnreadable].join('; ');
 }
 
-/** One text for each object that a list failed on. */
+const lacksConfig = (error: unknown): error is TransformError =>
+  error instanceof TransformError && error.reason === 'noConfig';
+
+/** One text for each object that a list failed on. Only one says how to add an EncryptionConfiguration. */
 export function unreadableObjects(error: StoreError, remedies: Remedies): string[] {
-  const describe = (key: Uint8Array | undefined, cause: unknown): string =>
-    `${key ? keyText(key) : 'an object'} cannot be read: ${unreadableReason(cause, remedies)}`;
-  if (error.objects.length === 0) return [describe(error.key, error.cause ?? error)];
-  return error.objects.map((object) => describe(object.key, object.error));
+  const { objects } = error;
+  const all = objects.length > 0 ? objects : [{ key: error.key, error: error.cause ?? error }];
+  const firstWithoutConfig = all.findIndex((each) => lacksConfig(each.error));
+  return all.map(({ key, error: cause }, index) => {
+    const repeatsAdvice = lacksConfig(cause) && index > firstWithoutConfig;
+    const reason = repeatsAdvice ? plainMessage(cause.sentence) : unreadableReason(cause, remedies);
+    return `${key ? keyText(key) : 'an object'} cannot be read: ${reason}`;
+  });
 }
 
 /** Names the provider and key of an encrypted value; else quotes the decoder. Has no period. */

@@ -93,7 +93,7 @@ function shareText(
   }
 
   if (clustered === true) {
-    return 'Matching objects are assumed to be adjacent: at best at the beginning of the keys, at worst at the end.';
+    return 'Matching objects are assumed to be adjacent in key order: the list costs least if they come first, and most if they come last.';
   }
 
   if (source.kind === 'given') {
@@ -107,7 +107,7 @@ function shareText(
 
   const how =
     clustered === 'perhaps'
-      ? 'Matches may be adjacent: at best at the beginning of the keys, at worst at the end.'
+      ? 'The matches might be adjacent in key order: the list costs least if they come first, and most if they come last.'
       : 'The estimate spreads them at random.';
   return `${rateText(share.likely)} match, or ${rateText(share.low)} to ${rateText(share.high)} with 95 % confidence. ${how}`;
 }

@@ -65,7 +65,9 @@ export function describeForecast(
     notes: [
       ...sampleTexts(sample, subject),
       ...(closesStream ? [SENDS_AHEAD] : []),
-      ...(ours.length === 0 ? [] : [`Not in Kubernetes: ${ours.join(', ')}.`]),
+      ...(ours.length === 0
+        ? []
+        : [`Only for comparison, not used by Kubernetes for this list: ${ours.join(', ')}.`]),
     ],
   };
 }

@@ -47,7 +47,7 @@ export const SETTING_REMEDIES: Remedies = {
 const SNAPSHOT_REMEDIES: Remedies = {
   ...SETTING_REMEDIES,
   addEncryptionConfig:
-    'Choose Edit connection on the snapshot, and set its EncryptionConfiguration',
+    'Choose an EncryptionConfiguration for the snapshot (under "Edit connection")',
   root: {
     ...SETTING_REMEDIES.root,
     otherwise: 'Check that this is the snapshot of a Kubernetes cluster.',

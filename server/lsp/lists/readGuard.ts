@@ -94,7 +94,7 @@ export class ReadGuard {
     const amount = `${roughBytes(bytes)} for ${cellText(amountOf(rows, noun))}`;
 
     // The rows of an earlier action are not counted.
-    const read = this.params.more ? `another ${amount}` : amount;
-    return `Read ${read} so far${rest}. Read the rest?`;
+    const when = this.params.more ? 'since you continued it' : 'so far';
+    return `This list has read ${amount} ${when}${rest}. Read the rest?`;
   }
 }

@@ -115,7 +115,7 @@ function checkHandle(params: unknown, holder: Holder): void {
   if (number === null) throw badRequest('The connection was not open yet. Try again once it is.');
 
   throw badRequest(
-    `The connection changed after this began on "${cellText(name)}". Start it again. If it began at an object or a history, open that again first.`,
+    `The connection changed: this action began on "${cellText(name)}", which was closed or reopened since. Try again. If you started from an object or a history, open that again first.`,
   );
 }
 

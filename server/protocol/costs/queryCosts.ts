@@ -131,10 +131,14 @@ function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]):
   const hasRun = queries.some(ownLane);
   const work = [];
   if (has('KEYS')) {
-    work.push(has('REQUESTS') && !hasRun ? 'KEYS in REQUESTS to etcd' : 'KEYS from etcd');
+    work.push(
+      has('REQUESTS') && !hasRun
+        ? 'KEYS read from etcd, REQUESTS sent to etcd'
+        : 'KEYS read from etcd',
+    );
   }
 
-  if (has('SCANNED')) work.push('SCANNED in its cache');
+  if (has('SCANNED')) work.push('objects SCANNED in its cache');
   const ofServer = note(server, work.join(', '));
 
   if (hasRun) {

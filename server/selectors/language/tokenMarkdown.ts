@@ -40,8 +40,7 @@ export function tokenMarkdown(
   const position = `${where} ${objectText(key, context)}`;
   const remarks = resourceVersion.startsWith('-') ? [LATEST, ...context.remarks] : context.remarks;
   const sentence = `Continues ${position} at ${revisionText(resourceVersion)}.`;
-  const origin = tokenOrigin(start);
-  const sentences = origin ? [sentence, `It is from ${origin}.`] : [sentence];
+  const sentences = tokenOrigin(start) ? [sentence, 'A watch cache made this token.'] : [sentence];
   return [...sentences, ...remarks.map(escapeMarkdown)].join(' ');
 }
 

@@ -54,7 +54,9 @@ export class ListPanel {
   button = (name: string | RegExp): Locator =>
     this.frame.getByRole('button', { name, exact: typeof name === 'string' });
 
-  field = (name: QueryText | 'Continue token' | 'Filter' | 'v' | 'rv' | 'start'): Locator =>
+  field = (
+    name: QueryText | 'Continue token' | 'Filter' | 'Revision (rv)' | 'Start key (start)',
+  ): Locator =>
     this.frame
       .getByRole('textbox', { name, exact: true })
       .or(this.frame.getByRole('combobox', { name, exact: true }));

@@ -28,7 +28,7 @@ it.each(['default/e1', 'e1'])('finds the token of the Event %s', async (lastKey)
 
 it('says which resource it tested, and offers --prefix', async () => {
   const { code, stderr } = await check('default/web');
-  expect(stderr).toMatch(/410 Gone: .* tested on pods, .* --prefix/);
+  expect(stderr).toMatch(/410 Gone: .* tested on pods\. .* --prefix/);
   expect(code).toBe(3);
 });
 

@@ -68,7 +68,7 @@ describe('explain SCRIPT', () => {
     expect(linesOf(stdout).at(-1)).toBe(6);
     for (const line of [
       'Most keys from etcd: line 3, events, 9 keys',
-      'Could lead: line 2, events, up to ~12 keys',
+      'Might have the most: line 2, events, up to ~12 keys',
       'No price, so not compared: line 9',
       'Lines 5, 6: the cost is for each pass of the loop on line 4.',
       'Line 8: with ssh it may read another cluster, so it is not measured.',

@@ -168,7 +168,9 @@ it('prefers the version that the user gave', async () => {
   const run = await etcdWith(serverPod('a', 'v1.34.3'));
   const file = `kubectl get ${EDGE}\nkubectl get pods\n`;
   const text = await run('run - --kubernetes-version=1.30', file);
-  expect(text).toContain('For Kubernetes 1.30 (from --kubernetes-version), with default settings:');
+  expect(text).toContain(
+    'For Kubernetes 1.30 (from --kubernetes-version), assuming default settings:',
+  );
   expect(text).toContain('Most keys from etcd: line 1, pods, 100 for 12 rows');
   expect(text).toContain('no pods found in namespace default');
 });

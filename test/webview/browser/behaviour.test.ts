@@ -478,14 +478,14 @@ describe.skipIf(noBrowser)('the panel', () => {
       true,
     );
     expect(panel.host.called('decodeToken').at(-1)).toMatchObject({ text: 'eyJ2', askEtcd: true });
-    await panel.textbox('start').fill('../secrets/');
+    await panel.textbox('Start key (start)').fill('../secrets/');
     await says('Invalid: the start key could point outside the listed resource');
     expect(await panel.textbox('Continue token').inputValue()).toBe(data.tokenFacts('..').token);
     expect(panel.host.called('encodeToken').at(-1)).toMatchObject({
       start: '../secrets/',
       resourceVersion: '84213',
     });
-    await panel.textbox('start').fill('web/a\\x00');
+    await panel.textbox('Start key (start)').fill('web/a\\x00');
     await says(/✓ Still valid on prod/);
     await panel.button('Use in query').click();
     await panel.unfold('More');

@@ -115,7 +115,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await panel.button('Next page').click();
     await panel.page.locator('.chart .page-start').waitFor({ state: 'attached' });
     expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
-      '1,450 checked (later pages read 250 keys again)',
+      '1,450 checked (250 leftover keys fetched again for later pages)',
       'end of a page of rows',
       'unfilled part of a request',
     ]);

@@ -442,7 +442,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         'This query last ran on the context "prod", but you are connected to the etcd "prod".',
       );
       expect(panel.host.called('list')).toEqual([]);
-      await panel.button('Run on prod').click();
+      await panel.button('Run on "prod"').click();
       await panel.page.getByRole('grid', { name: 'Rows' }).getByRole('gridcell').first().waitFor();
       expect(panel.host.called('connect')).toEqual([]);
     });

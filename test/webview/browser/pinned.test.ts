@@ -70,8 +70,8 @@ describe.skipIf(noBrowser)('a pinned run', () => {
   });
 
   it.each([
-    ['pages', 400, ['pinned: asked for', '100', '400']],
-    ['replies without a limit', 0, ['pinned: sent', '100', '137']],
+    ['pages', 400, ['pinned run asked', '100', '400']],
+    ['replies without a limit', 0, ['pinned run got', '100', '137']],
   ])("labels the pinned run's %s as it labels the current ones", async (_, limit, labels) => {
     const panel = await openPanel(browser);
     onTestFinished(panel.close);
@@ -88,7 +88,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     await panel.press('Pin');
     panel.host.list = data.threePages;
     await panel.run();
-    await panel.says('pinned: ');
+    await panel.says(/pinned run (asked|got)/);
     const texts = panel.page
       .locator('.chart text', { hasText: 'pinned' })
       .or(panel.page.locator('.pinned-keys'));

@@ -74,7 +74,7 @@ describe.skipIf(noBrowser)('report pages', () => {
     expect(await header.innerText()).toContain('Read at 1970-01-01 00:01:01 UTC');
     await post({ kind: 'status', state: 'failed', text: 'No answer.', outdatedBy: 'failure' });
     expect(await header.innerText()).toMatch(
-      /Old figures: read at .*01 UTC, before the read that failed/,
+      /Old figures: read at .*01 UTC, and kept because the latest read failed/,
     );
     expect(await accessibilityFaults(page.mainFrame())).toEqual([]);
     await post({ kind: 'store', page: { key: 'a' } });

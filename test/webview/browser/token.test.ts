@@ -162,7 +162,9 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await open();
     panel.host.list = data.failing({ code: 'expired', status: 410, sentence: 'Compacted.' }, 0);
     await panel.run();
-    await says('Start again: the revision of this list has been compacted.');
+    await says(
+      'The revision of this list has been compacted, so it can no longer be read. "Start again" lists the latest revision.',
+    );
   });
 
   it("leads a snapshot's 410 with the revisions that it has", async () => {

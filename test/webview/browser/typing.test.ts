@@ -103,7 +103,7 @@ describe.skipIf(noBrowser)('while the user types', () => {
     await says(/✓ Still valid on prod/);
     const { keyboard } = panel.page;
     const taken = panel.page.getByText(/✓ Still valid on prod/);
-    const revision = panel.textbox('rv');
+    const revision = panel.textbox('Revision (rv)');
     await revision.focus();
     await keyboard.press('Control+a');
     await keyboard.press('Delete');
@@ -117,7 +117,7 @@ describe.skipIf(noBrowser)('while the user types', () => {
     await keyboard.press('1');
     await taken.waitFor();
     expect(await revision.inputValue()).toBe('-1');
-    await panel.textbox('start').focus();
+    await panel.textbox('Start key (start)').focus();
     await keyboard.press('Control+a');
     for (const key of ['w', 'e', 'b', '\\', 'x', '0']) {
       await keyboard.press(key);
@@ -126,7 +126,7 @@ describe.skipIf(noBrowser)('while the user types', () => {
     await says('The start key ends within an escape.');
     await keyboard.press('0');
     await taken.waitFor();
-    expect(await panel.textbox('start').inputValue()).toBe('web\\x00');
+    expect(await panel.textbox('Start key (start)').inputValue()).toBe('web\\x00');
     expect(await panel.page.getByText('ends within an escape').count()).toBe(0);
   });
 

@@ -66,7 +66,7 @@ function screenDifferences(run: Run, state: PanelState): string[] {
   const { query, view, hasNewerRows } = shownList(run, state);
   const revision = exactRevision({ query });
   const differences: string[] = [];
-  if (run.phase !== 'done') differences.push('with the unfinished part');
+  if (run.phase !== 'done') differences.push('including the part that was not read');
   if (revision !== '' && hasNewerRows) differences.push(`at revision ${revision}`);
   if (view.filter !== '') differences.push('without Filter');
   if (view.sort) differences.push('unsorted');

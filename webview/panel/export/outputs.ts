@@ -75,7 +75,11 @@ export class Outputs {
     const [title, ...lines] = text.split('\n');
     if (list.difference !== '') lines.unshift(`# Unlike the panel: ${list.difference}.`);
     const isNamedByFlag = source?.kind === 'context' && source.kubeconfig === undefined;
-    if (source && !isNamedByFlag) lines.unshift(`# Saved from ${sourceText(source, name)}.`);
+    const runsOn =
+      source?.kind === 'context' ? '' : ' The query runs on whichever connection is open.';
+    if (source && !isNamedByFlag) {
+      lines.unshift(`# Saved from ${sourceText(source, name)}.${runsOn}`);
+    }
     await attempt(this.store, () =>
       this.rpc.call('saveQuery', { text: [title, ...lines].join('\n') }),
     );
@@ -209,7 +213,6 @@ function writeClipboard(texts: Readonly<Record<string, string>>): boolean {
   };
 
   document.addEventListener('copy', write);
-  // oxlint-disable-next-line typescript/no-deprecated -- nothing else makes a copy event
   document.execCommand('copy');
   document.removeEventListener('copy', write);
   return isWritten;

@@ -1,6 +1,6 @@
 /** The cost plan of a run: what the run has measured, and the lanes that the language server worked out. */
 import { cellText } from '#common/text/escape';
-import { isKeyPrefix } from '#common/text/keyPrefix';
+import { isEveryKind, isKeyPrefix } from '#common/text/keyPrefix';
 import { findOwnFilter } from '#common/text/listFilters';
 import { isKnown, type CostPlan, type Lane, type YourServer } from '#protocol/costs/costPlan';
 import { measuredPlan, missingLane } from '#protocol/costs/measuredPlan';
@@ -18,11 +18,15 @@ export function hasYourServer(run: Run): boolean {
 }
 
 /** What the rows are. Without a kind, they go by the resource's name, as in `100 widgets`. */
-export function kindOf({ columns, kind, query }: Run): NonNullable<CostPlan['kind']> {
+export function kindOf(run: Run): NonNullable<CostPlan['kind']> {
+  const { columns, kind, query } = run;
   if (kind) return { one: cellText(kind.one), many: cellText(kind.many) };
+  if (isEveryKind(query)) return { one: 'object', many: 'objects' };
   if (isKeyPrefix(query.resource)) return { one: 'key', many: 'keys' };
 
-  const [resource = ''] = (columns?.resource ?? query.resource).trim().split('.');
+  // What the user typed may be a short name, such as `cm`, and the kind may still arrive.
+  const typed = isRunning(run) ? '' : query.resource;
+  const [resource = ''] = (columns?.resource ?? typed).trim().split('.');
   return { one: 'object', many: cellText(resource) || 'objects' };
 }
 

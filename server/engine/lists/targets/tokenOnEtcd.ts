@@ -177,7 +177,7 @@ export interface TokenOnEtcdText {
  */
 export function describeStandIn(result: TokenOnEtcd, remedy: string): string {
   if (!('testedOn' in result)) return '';
-  return `The revision was tested on ${result.testedOn}, but another resource may have its own etcd: ${remedy}.`;
+  return `A token does not name its resource, so the revision was tested on ${result.testedOn}. If your resource is stored in a separate etcd, the result might differ: ${remedy}.`;
 }
 
 /** Words the result of a token's check for the user. `name` is the connection or the endpoint that was asked. */

@@ -124,7 +124,7 @@ async function checkWithoutPrefix(
     if (result !== undefined) return result;
 
     const message =
-      "a token does not name its resource, and this user may not list all that it could be from: give the list's prefix with it, or in an editor its URL";
+      "a token does not name its resource, and this user is not allowed to list every resource that it could be from. In a terminal, add --prefix. In an editor, paste the token with its list's URL";
     throw new ClusterError(message, { cause: error });
   });
 }

@@ -63,7 +63,9 @@ export class EtcdConnection extends OpenConnection {
       },
       onServerChanged: () => void this.reprobe(),
       onReplaced: (endpoint, evidence) =>
-        this.noteReplaced(`Another etcd now answers at ${endpoint} (${evidence}).`),
+        this.noteReplaced(
+          `The etcd at ${endpoint} has changed its version, or was restored or replaced (${evidence}).`,
+        ),
     });
   }
 

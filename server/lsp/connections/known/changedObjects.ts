@@ -24,7 +24,7 @@ export const MAX_KEPT_BYTES = MAX_KEPT_MB * 1_000_000;
 const MAX_LISTS = 50;
 /** Enough to show two controllers that fight, among the status updates that they set off. */
 const MAX_TEXTS = 20;
-const CREATED_AGAIN = 'during a gap: deleted and created again';
+const CREATED_AGAIN = 'while not watching: deleted and created again';
 
 /** The objects of one list of the panel, and their changes. It outlives a pause of the watch, and a gap. */
 export class ChangedObjects {
@@ -81,7 +81,7 @@ export class ChangedObjects {
     // The change of a plain value has no text, which would replace this one.
     if (isNew && change.item.object.object) {
       const what = appliedFilters(this.query).length > 0 ? 'created or began to match' : 'created';
-      const text = change.isAfterGap ? `during a gap: ${what}` : what;
+      const text = change.isAfterGap ? `while not watching: ${what}` : what;
       this.changes.set(id, [{ text, count: 1, at: now }]);
     }
 
@@ -149,6 +149,9 @@ function changeText({ before, isAfterGap }: KeptChange, found: FieldChange): str
   const isOverBudget = before !== undefined && before.value === undefined;
   if (isOverBudget) return `(not compared: Watch keeps ${MAX_KEPT_MB} MB of objects)`;
 
-  const [origin, fields] = [isAfterGap ? 'during a gap' : writerText(found), fieldsText(found)];
+  const [origin, fields] = [
+    isAfterGap ? 'while not watching' : writerText(found),
+    fieldsText(found),
+  ];
   return truncate(origin === '' ? fields : `${origin}: ${fields}`, MAX_CELL_LENGTH);
 }

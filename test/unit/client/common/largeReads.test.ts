@@ -29,6 +29,15 @@ it('remembers a yes to the rest of a run as well', async () => {
   expect(await reads.confirm(read)).toBe(true);
 });
 
+it('calls every kind as the panel does, and says that Cancel keeps the rows', async () => {
+  const read = { text: 'Read the rest?', resource: '/registry/', handle, isRest: true };
+  window.showWarningMessage.mockReset();
+  await new LargeReads(vi.fn()).confirm(read);
+  expect(window.showWarningMessage.mock.calls[0]?.[0]).toMatch(
+    /asked again for all kinds on this connection\. If you cancel, you keep the rows/,
+  );
+});
+
 it('asks each time before a watch cache is filled', async () => {
   const reads = new LargeReads(vi.fn());
   const read = { text: 'Fill it?', resource: 'pods', handle, fillsCache: true };

@@ -39,7 +39,7 @@ it('does not show a dismissed password prompt as an error', async () => {
 });
 
 it.each([
-  ['etcd', 'Read live', { kind: 'etcd', id: 'live' }],
+  ['etcd', 'Read "live"', { kind: 'etcd', id: 'live' }],
   ['context', 'Read another connection…', undefined],
 ] as const)(
   'offers another etcd if its own is gone, and this kind is open: %s',

@@ -24,7 +24,7 @@ it.each([
   'Most keys from etcd: line 5, events, 3,855 for 1 row',
   'Most keys since 1.31: line 2, pods, ~300 for 2 rows',
   'Most keys in 1.31 to 1.33: none',
-  '  Could lead: line 3, pods, 0 or ~900',
+  '  Might have the most: line 3, pods, 0 or ~900',
   'Most scanned since 1.34: line 2, pods, 20,000',
   'In another etcd (https://10.0.0.7:2379), so not compared: line 3',
 ])('colours the line "%s"', (line) => {

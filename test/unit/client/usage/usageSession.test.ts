@@ -82,7 +82,7 @@ it('gives a page of 1.9.0 the key under which its connection opens it now', () =
 });
 
 it.each([
-  [{ source: { ...source, id: 'live' }, name: 'live' }, 'Read live'],
+  [{ source: { ...source, id: 'live' }, name: 'live' }, 'Read "live"'],
   [undefined, 'Read another connection…'],
 ])('says that its connection is gone, and offers to read %j', async (open, readOther) => {
   const { session, ensureOpen, lsp, posted, press } = setup();

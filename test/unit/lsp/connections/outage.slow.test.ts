@@ -81,7 +81,7 @@ describe('another etcd with the same cluster ID and version', () => {
     await client.request('etcdList/status', null);
     await proxy.heal();
     expect((await next).failure?.sentence).toBe(
-      `Another etcd now answers at ${proxy.endpoint} (another kube-system Namespace). Run the list again.`,
+      `The etcd at ${proxy.endpoint} has changed its version, or was restored or replaced (another kube-system Namespace). Run the list again.`,
     );
     const late = list(client, query, { handle: takeHandle(first) });
     await expect(late).rejects.toThrow('The connection changed');

@@ -89,7 +89,7 @@ describe.each([
     const client = await connect();
     const declined = await answer(client, false, { limit: '7' }, { follow: true });
     expect(declined.questions).toEqual([
-      'Read 21 MB for 21 ConfigMaps so far, with 15 more to come. Read the rest?',
+      'This list has read 21 MB for 21 ConfigMaps so far, with 15 more to come. Read the rest?',
     ]);
     const { run } = declined;
     expect(run).toMatchObject({
@@ -118,7 +118,7 @@ describe.each([
       { follow: true, more: { run } },
     );
     expect(questions).toEqual([
-      'Read another 21 MB for 21 ConfigMaps so far, with 8 more to come. Read the rest?',
+      'This list has read 21 MB for 21 ConfigMaps since you continued it, with 8 more to come. Read the rest?',
     ]);
   });
 
@@ -130,7 +130,7 @@ describe.each([
       {},
     );
     expect(questions).toEqual([
-      expect.stringMatching(/^Read \d\d MB for 0 ConfigMaps so far\. Read/),
+      expect.stringMatching(/^This list has read \d\d MB for 0 ConfigMaps so far\. Read/),
     ]);
     expect(run).toMatchObject({ failure: { code: 'cancelled' }, resume: null });
     expect(run.bytes).toBeLessThan(36e6);
@@ -141,7 +141,9 @@ describe.each([
     const questions = answerWith(client, () => false);
     const watched = { watchId: 'w', query: query({ ...MAPS, limit: '7' }), revision: '0' };
     expect(await client.request('etcdList/watch', { ...watched, asks: true })).toBeNull();
-    expect(questions).toEqual(['Read 21 MB for 21 ConfigMaps so far. Read the rest?']);
+    expect(questions).toEqual([
+      'This list has read 21 MB for 21 ConfigMaps so far. Read the rest?',
+    ]);
   });
 });
 
@@ -195,7 +197,7 @@ it('asks in a search of every kind on a context', async () => {
   } as const;
   const { run, questions } = await answer(await onContext(), false, asked, {});
   expect(questions).toEqual([
-    expect.stringMatching(/^Read \d\d MB for 0 \w+ so far\. Read the rest/),
+    expect.stringMatching(/^This list has read \d\d MB for 0 \w+ so far\. Read the rest/),
   ]);
   expect(run.failure?.code).toBe('cancelled');
 });

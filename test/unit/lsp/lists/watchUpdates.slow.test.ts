@@ -167,7 +167,7 @@ it('does not compare a new object with one that an earlier list already lacked',
   store.delete(Buffer.from('/registry/pods/a/first'));
   await listAgain();
   put('first', 'db');
-  expect(await listAgain()).toMatchObject([{ text: 'during a gap: created' }]);
+  expect(await listAgain()).toMatchObject([{ text: 'while not watching: created' }]);
 });
 
 describe('a new list after a gap', () => {
@@ -187,7 +187,7 @@ describe('a new list after a gap', () => {
       const run = await listOnAnySource(client, paged);
       return (await listOnAnySource(client, paged, { more: { run } })).query;
     });
-    expect(changes).toEqual(['during a gap: created']);
+    expect(changes).toEqual(['while not watching: created']);
   });
 
   it.each<[string, (client: Client) => Promise<ListQuery>]>([

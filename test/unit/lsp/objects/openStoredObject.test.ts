@@ -34,7 +34,7 @@ it('refuses to open an object that was listed over another connection', async ()
   expect((await refusalOf(open())).failure).toEqual({
     code: 'badRequest',
     sentence:
-      'The connection changed after this began on "test". Start it again. If it began at an object or a history, open that again first.',
+      'The connection changed: this action began on "test", which was closed or reopened since. Try again. If you started from an object or a history, open that again first.',
   });
   const subject = { resource: 'pods', key };
   const history = client.request('etcdList/history', {

@@ -39,7 +39,7 @@ it('keeps a handle after a refresh, a changed setting and a failed switch', asyn
 it('refuses the handle of an earlier connection, and says why', async () => {
   const { client, open, read } = await setup();
   const [first, handle] = [await open(), await open()];
-  await expect(read(first)).rejects.toThrow('changed after this began on "shop.db".');
+  await expect(read(first)).rejects.toThrow('began on "shop.db", which was closed');
   await client.request('etcdList/disconnect', null);
   await expect(client.request('etcdList/commands', { ...defaultQuery, handle })).rejects.toThrow(
     'Not connected',

@@ -5,7 +5,7 @@ import { toFigure, type CostPlan, type Lane, type UnknownLane } from '#protocol/
 import { exactLane } from '#test/costPlans';
 
 const SERVER = 'Kubernetes 1.34.3 (from etcd)';
-const FOR_SERVER = `For ${SERVER}, with default settings:`;
+const FOR_SERVER = `For ${SERVER}, assuming default settings:`;
 
 function row(line: number, resource: string, lanes: Partial<CostPlan> = {}): QueryCostRow {
   const plan = { ran: 'yours', state: 'done', got: { rows: 2, bytes: 4600 }, ...lanes } as const;
@@ -70,7 +70,7 @@ it('scales keys and scans apart, marks estimates, and tells 0 from unknown', () 
     '   1  events    done    ~300  ██████        –             2        ~7  4.6 kB  q',
     '   5  pods      done       0           20,000  ░░░░░░     2         0  4.6 kB  q',
     '  12  –         failed     –                –             –         –       –  a\\nb',
-    'Your API server: KEYS in REQUESTS to etcd, SCANNED in its cache',
+    'Your API server: KEYS read from etcd, REQUESTS sent to etcd, objects SCANNED in its cache',
     'BYTES: whole objects or metadata, as JSON · ~ estimated · – no figure',
   ]);
 });
@@ -89,7 +89,7 @@ it('drops STATE if all are done, and the columns without a figure, also from the
   expect(queryCostTable([row(5, 'pods', known({ keys: 0, scanned: 9 }))])).toEqual([
     'LINE  RESOURCE  KEYS  SCANNED          ROWS   BYTES  QUERY',
     '   5  pods         0        9  ░░░░░░     2  4.6 kB  q',
-    'Your API server: KEYS from etcd, SCANNED in its cache',
+    'Your API server: KEYS read from etcd, objects SCANNED in its cache',
     'BYTES: whole objects, as JSON · ~ estimated · – no figure',
   ]);
   expect(queryCostTable([prefix]).join('\n')).not.toContain('SCANNED');
@@ -113,7 +113,7 @@ it("ranks by the API server's work, and says what it did not compare", () => {
     FOR_SERVER,
     'Most keys from etcd: line 1, events, ~300 for 2 rows',
     'Most scanned: line 5, pods, 20,000',
-    'Most keys without an API server: line 9, /app/, 900 for 2 rows',
+    'Most keys among queries that no API server serves: line 9, /app/, 900 for 2 rows',
     'Failed, so not compared: line 12',
     'No figure, so not compared: line 7',
   ]);
@@ -174,13 +174,13 @@ it('ranks the known keys, and names an either-or beside them only if it could le
   const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));
   expect(leaders(known300, ...walks).slice(1, 5)).toEqual([
     'Most keys from etcd: line 1, events, 300 for 2 rows',
-    '  Could lead: line 3, pods, 0 or 900',
-    '  So could line 4',
+    '  Might have the most: line 3, pods, 0 or 900',
+    '  So might line 4',
     'Most scanned: line 2, pods, 9',
   ]);
   expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 3)).toEqual([
     'Most keys from etcd: not certain',
-    '  Could lead: line 2, pods, 0 or 900',
+    '  Might have the most: line 2, pods, 0 or 900',
   ]);
   expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
 });
@@ -199,8 +199,8 @@ function scansEither(...scans: Scans[]): Partial<CostPlan> {
 }
 
 const PODS_LEAD = 'Most scanned: line 2, pods, 4,996 or 1,999';
-const PODS_COULD = '  Could lead: line 2, pods, 4,996 or 1,999';
-const NOT_CERTAIN = ['Most scanned: not certain', PODS_COULD, '  So could line 3'];
+const PODS_COULD = '  Might have the most: line 2, pods, 4,996 or 1,999';
+const NOT_CERTAIN = ['Most scanned: not certain', PODS_COULD, '  So might line 3'];
 
 it.each<[Scans[], string[]]>([
   [[12], [PODS_LEAD]],
@@ -228,7 +228,7 @@ it.each([
 it.each([
   [['probe', 'probe'], ''],
   [['probe', 'replies'], ''],
-  [['probe', 'defaults', 'replies'], ', partly with default settings'],
+  [['probe', 'defaults', 'replies'], ', assuming default settings for some queries'],
 ] as const)('heads figures that rest on %j with at most one basis', (bases, text) => {
   const lane = exactLane({ keys: 1 });
   const queries = bases.map((settings) =>
@@ -242,7 +242,7 @@ it('does not rank a range that is wider than a factor of two', () => {
   const wide = row(2, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys } }));
   expect(leaders(events, wide).slice(1)).toEqual([
     'Most keys from etcd: line 1, events, ~300 for 2 rows',
-    '  Could lead: line 2, events, 100 to 900',
+    '  Might have the most: line 2, events, 100 to 900',
   ]);
 });
 

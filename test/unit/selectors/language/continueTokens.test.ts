@@ -295,7 +295,7 @@ describe('the hover of a token', () => {
 
   it('says what a leading slash of the start key shows, and omits it', () => {
     expect(hoverText(of(5n, '/web/a\u0000'))).toBe(
-      'Continues after web/a at revision 5. It is from a watch cache (the leading slash shows it).',
+      'Continues after web/a at revision 5. A watch cache made this token.',
     );
   });
 });

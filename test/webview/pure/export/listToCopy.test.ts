@@ -36,7 +36,7 @@ it.each<[Form, Run, Partial<ListQuery>, string]>([
     'etcdList',
     after(60, {}, { phase: 'stopped' }),
     { limit: '60' },
-    `${ONE}, with the unfinished part`,
+    `${ONE}, including the part that was not read`,
   ],
   ['kubectl', after(60), { limit: '30' }, 'all pages'],
   ['kubectl', after(100), { limit: '30' }, ''],

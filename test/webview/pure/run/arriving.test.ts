@@ -46,7 +46,7 @@ const cellTexts = <R>({ columns }: RequestTable<R>, request: R): string[] =>
   columns.map(({ text }) => text(request));
 
 it('shows how much of a page is here', () => {
-  expect(planText(fromEtcd)).toBe('0 keys · 1 request · 6.2 MB · measured → 0 pods · so far…');
+  expect(planText(fromEtcd)).toBe('0 keys · 1 request · 6.2 MB · measured → 0 objects · so far…');
   expect(progressText(fromEtcd, 3)).toBe('receiving 6.2 of 17.0 MB · running for 3 s');
   expect(cellTexts(etcdTable, fromEtcd.requests[0]!)).toContain('6.2 MB');
   expect(announcement(fromEtcd)).toBe(

@@ -190,7 +190,7 @@ it('counts no keys before, during or after a list through an API server', () => 
   const connected = reduce(initialState(), { type: 'status', status: onContext() });
   const begin = { listId: 'a', query, extent: 'all', cause: 'fresh' } as const;
   const run = reduce(connected, { type: 'run', at: 0, ...begin }).run!;
-  expect(planText(run)).toBe('… → 0 pods · so far…');
+  expect(planText(run)).toBe('… → 0 objects · so far…');
   const body = { kind: 'page', page: page(1), done: true } as const;
   const running = afterEvents(run, [{ listId: 'a', seq: 0, body }]);
   expect(announcement(running)).toBe('1 request, 0 rows so far.');

@@ -148,7 +148,7 @@ export function PageBars({ drawing: given, summary, onSelect }: PageBarsProps): 
   };
 
   const lastRow = (hasMatches ? 2 : 1) + (pinned.length > 0 ? 1 : 0);
-  const pinnedTitle = pinned[0]?.asked ? 'pinned: asked for' : 'pinned: sent';
+  const pinnedTitle = pinned[0]?.asked ? 'pinned run asked' : 'pinned run got';
   const outlineOf = (bar: ChartBar): VNode[] => {
     const page = pinned[bar.index];
     const outline = rectangle('outline', bar, heightOf(page?.keys ?? 0, scale));

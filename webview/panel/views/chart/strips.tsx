@@ -82,7 +82,9 @@ function keyParts(range: KeyRange, run: Run): Part[] {
   const { evaluated, unused, unread, refetched, discarded } = range;
   const unusedName = run.phase === 'done' ? 'not needed' : 'not checked';
   const extras: string[] = [];
-  if (refetched > 0) extras.push(`later pages read ${counted(refetched, 'key')} again`);
+  if (refetched > 0) {
+    extras.push(`${counted(refetched, 'leftover key')} fetched again for later pages`);
+  }
   if (discarded) extras.push(`${thousands(discarded)} more in interrupted pages`);
   const again = extras.length > 0 ? ` (${extras.join(', ')})` : '';
   return [

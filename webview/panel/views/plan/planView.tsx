@@ -14,6 +14,8 @@ const MIN_FULL_COUNT = 500;
 export const chooseVersion = (controller: Controller): void =>
   controller.send('openSetting', { id: 'etcdList.kubernetesVersion' });
 
+const FEWER_IS_BETTER = 'The fewer keys a list reads, the less it loads etcd.';
+
 interface PlanViewProps {
   readonly plan: CostPlan;
   readonly controller: Controller;
@@ -49,7 +51,7 @@ export function PlanView({ plan, controller, progress, children }: PlanViewProps
           aria-hidden="true"
         >
           <span class="shaft" />
-          <span class="flow-label" title={description}>
+          <span class="flow-label" title={`${description} ${FEWER_IS_BETTER}`}>
             <b class="lane-keys">{lane.keys}</b>{' '}
             <small>{joined([...lane.details, lane.basis])}</small>
           </span>

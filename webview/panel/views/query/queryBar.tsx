@@ -284,7 +284,7 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
         />
       </Labelled>
       {textField(view, 'resourceVersion', 'resourceVersion', 'latest')}
-      <Labelled text="Version match">
+      <Labelled text="resourceVersionMatch">
         <Dropdown
           id="resourceVersionMatch"
           label="resourceVersionMatch"

@@ -16,7 +16,7 @@ interface Step {
 /** What is read before any list runs. The figures follow the default of `completion.exactUpTo`. */
 function readsText(isContext: boolean): string {
   const objects = isContext ? 'the metadata of up to 20,000 objects' : 'up to 5,000 objects';
-  return `For suggestions, the panel reads the names of resources and namespaces. Typing a selector reads ${objects} by default.`;
+  return `For suggestions, the panel reads the names of resources and namespaces. Clicking or typing in Labels or Fields reads ${objects} by default.`;
 }
 
 /** Connects to the demo, and runs its example unless the user has moved on meanwhile. */

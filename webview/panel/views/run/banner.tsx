@@ -88,7 +88,7 @@ function intendedBanner({ state, controller }: ViewProps): VNode | null {
 
   const other =
     status.state === 'connected'
-      ? { text: `Run on ${cellText(status.name)}`, act: () => controller.lists.runHere() }
+      ? { text: `Run on "${cellText(status.name)}"`, act: () => controller.lists.runHere() }
       : {
           text: 'Dismiss',
           act: () => controller.store.dispatch({ type: 'intended', intended: null }),

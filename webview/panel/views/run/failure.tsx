@@ -240,7 +240,7 @@ function expiryAdvice({ controller, run, failure }: FailureProps): string | unde
     failure.code === 'expiredWithContinue' && !isElsewhere(run, controller.store.state.status);
   return canContinue
     ? 'Start again: the token has expired. If you continue at the latest revision instead, the pages may be inconsistent.'
-    : 'Start again: the revision of this list has been compacted.';
+    : 'The revision of this list has been compacted, so it can no longer be read. "Start again" lists the latest revision.';
 }
 
 function upstreamQuote(run: Run, { sentence, upstream }: Failure): VNode | null {

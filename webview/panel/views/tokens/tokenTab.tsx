@@ -106,9 +106,9 @@ function verdictViews(facts: CheckedToken): VNode[] {
 }
 
 const FIELDS: readonly (readonly [keyof TokenForm, string])[] = [
-  ['version', 'v'],
-  ['resourceVersion', 'rv'],
-  ['start', 'start'],
+  ['version', 'Format (v)'],
+  ['resourceVersion', 'Revision (rv)'],
+  ['start', 'Start key (start)'],
 ];
 
 /** Whether the inspector has the run's newest token. An earlier one stays in view, with the buttons that step to it. */

@@ -76,7 +76,7 @@ it('forgets the writers of an object that was deleted and created again during a
   const { write, listAgain, changesOf } = startWatch({ a: withUid('old', level(0)) });
   write('a', withUid('old', level(1, 'tuner')));
   listAgain(['a', withUid('new', level(0))]);
-  expect(changesOf('a')).toEqual(['1× during a gap: deleted and created again']);
+  expect(changesOf('a')).toEqual(['1× while not watching: deleted and created again']);
 });
 
 it('keeps only the 20 latest texts', () => {
@@ -105,7 +105,7 @@ it('does not claim that an object is new, if it may only be new to the list', ()
   listAgain(['b', level(0)]);
   expect(changesOf('b')).toBeUndefined();
   listAgain(['c', level(0)]);
-  expect(changesOf('c')).toEqual(['1× during a gap: created or began to match']);
+  expect(changesOf('c')).toEqual(['1× while not watching: created or began to match']);
 });
 
 describe('a resumed watch', () => {
@@ -146,7 +146,7 @@ describe('a new list', () => {
     listAgain(['a', level(1, 'tuner'), 5n], ['b', level(7, 'last'), 9n], ['c', level(0), 10n]);
     expect(['a', 'b', 'c'].map(changesOf)).toEqual([
       ['1× by tuner: data.level'],
-      ['1× during a gap: data.level'],
+      ['1× while not watching: data.level'],
       undefined,
     ]);
   });

@@ -120,22 +120,22 @@ describe('kubectl get', () => {
     [
       'kubectl get pods,svc -A',
       'pods,svc',
-      '"pods,svc" names several types: kubectl makes a LIST for each, so write a line for each.',
+      '"pods,svc" names several types: kubectl makes a LIST for each, so use a separate query for each.',
     ],
     [
       'kubectl get all -A',
       'all',
-      'kubectl\'s "all" leaves out most kinds, such as ConfigMaps, Secrets and volumes. Write a line for each type, or "list /registry/" for every kind.',
+      'kubectl\'s "all" leaves out most kinds, such as ConfigMaps, Secrets and volumes. Use a separate query for each type, or "list /registry/" for every kind.',
     ],
     [
       'kubectl get pods a b -n web',
       'b',
-      'kubectl reads these objects one by one: write a line for each name.',
+      'kubectl reads these objects one by one: use a separate query for each name.',
     ],
     [
       'kubectl get pods/a pods/b -n web',
       'pods/b',
-      'kubectl reads these objects one by one: write a line for each name.',
+      'kubectl reads these objects one by one: use a separate query for each name.',
     ],
     [
       'kubectl get pods/a/b -n web',

@@ -52,7 +52,7 @@ describe('list', () => {
     [
       'list pods,svc',
       'pods,svc',
-      '"pods,svc" names several resources: each list reads one, so write a line for each.',
+      '"pods,svc" names several resources: each list reads one, so use a separate query for each.',
     ],
     ['list config/', 'config/', 'To list etcd keys, use --prefix. A resource has no slash.'],
     ['list /', '/', 'Enter a prefix such as /registry/pods/: an empty one would read every key.'],
