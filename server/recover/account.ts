@@ -108,7 +108,9 @@ function verdictLine(recovery: Recovery, options: AccountOptions): string {
     const unsearched = search.gaps.find((gap) => gap.kind === 'unsearched')?.unsearched;
     const scope =
       unsearched && searchedText(unsearched, search.oldestRevision, search.latestRevision);
-    return scope ? `Incomplete: ${scope}, and found no objects.` : 'Incomplete: found no objects.';
+    return scope
+      ? `The recovery is incomplete: ${scope}, and found no objects.`
+      : 'The recovery is incomplete: found no objects.';
   }
 
   const state = search.revision === undefined ? '' : `, as of revision ${search.revision}`;

@@ -456,13 +456,13 @@ it('names the revisions that were not searched only once', () => {
 it('says first that a search was partial, also if consent would not help', () => {
   const gaps: Gap[] = [{ kind: 'unsearched', unsearched: { ...unsearched, reason: 'tooMany' } }];
   expect(lines([], { gaps })[0]).toBe(
-    'Incomplete: searched only the last 5,996 of 6,000 revisions, and found no objects.',
+    'The recovery is incomplete: searched only the last 5,996 of 6,000 revisions, and found no objects.',
   );
 });
 
 it('says why there is nothing to create', () => {
   expect(text([])).toMatch(
-    /^Incomplete: found no objects\.\n[^]*nothing to create:\n {2}Nothing was found/,
+    /^The recovery is incomplete: found no objects\.\n[^]*nothing to create:\n {2}Nothing was found/,
   );
   expect(text([found('Event', 'e')])).toMatch(/All objects are left out\.$/);
 });
@@ -652,7 +652,7 @@ describe('what the file lacks', () => {
     ];
     expect(lacks(objects, { gaps }).match(/\w+: \S+$/gm)).toEqual([
       'values: secret/login',
-      'work: pod/bare',
+      'again: pod/bare',
       'empty: persistentvolumeclaim/db-tmp',
       'compacted: persistentvolumeclaim/data',
       'history: persistentvolumeclaim/lost',
