@@ -75,7 +75,7 @@ export interface GivenQuery {
   /** Back returns to the list that this one replaces. */
   readonly isLink?: true;
   readonly client?: QueryClient;
-  /** Called after each run of this query in the panel, and again when its cost is worked out. */
+  /** Called after each run of this query in the panel, and again when its cost is inferred. */
   readonly onEnd: (ended: Pick<LastRun, 'total' | 'failure' | 'etcdCost'>) => void;
 }
 

@@ -139,7 +139,7 @@ function etcdCostLines({ etcdCost }: Collected): string[] {
 
   // The receipt has the figures of our own run.
   const lanes = plan?.ran === 'yours' ? planTexts(plan) : [plan ? yourServerText(plan) : ''];
-  return [...lanes, reads && `Not counted: ${reads}.`];
+  return [...lanes, reads && `Not in these totals: ${reads}.`];
 }
 
 const NUMBER_COLUMNS = ['age', 'size', 'version'];

@@ -131,7 +131,7 @@ function stateText(status: Connected): StateText {
 
 const SHORT_ANSWERS = {
   supported: 'RangeStream ✓',
-  notSupported: 'no RangeStream',
+  notSupported: 'RangeStream not in use',
   unknown: 'RangeStream ?',
   gateOff: 'RangeStream off',
 } as const;

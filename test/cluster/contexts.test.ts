@@ -159,12 +159,10 @@ describe.skipIf(under === undefined)('--context', () => {
   it("works out etcd's pages for a user without the metrics", async () => {
     const { stderr } = await run('get', 'pods', '-l', 'no-such', '--limit=10', '--context=reader');
     expect(stderr).toMatch(
-      /^Your API server \(Kubernetes 1\.\d+, (?:default settings|worked out|estimated)\) reads /m,
+      /^Your API server \(Kubernetes 1\.\d+, (?:default settings|inferred|estimated)\) reads /m,
     );
     expect(stderr).toMatch(/reads? 61 keys from etcd in 3 requests\.$/m);
-    expect(stderr).toMatch(
-      / 10 +█+\n.* 20 +█+\n.* 31 +█+\n61 of 61 keys evaluated · worked out from [12] one-row/,
-    );
+    expect(stderr).toMatch(/ 10 +█+\n.* 20 +█+\n.* 31 +█+\nThis tool sent [12] extra request/);
     expect(stderr).not.toContain('warning');
   });
 

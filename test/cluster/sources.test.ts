@@ -23,7 +23,10 @@ const under = await clusterUnderTest();
 const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['each command names its own source', / --(?:context|snapshot)=[^\s"]+/g],
   ['only etcd measures its pages', /^(?: *(?:request|\d+) {2}|and \d+ more request).*\n/gm],
-  ['each source has its own cost', /^.*(?:evaluated :| · |would have needed|worked out).*\n/gm],
+  [
+    'each source has its own cost',
+    /^.*(?:evaluated :| · |this list would take|inferred|extra request).*\n/gm,
+  ],
   [
     "`test/costs` checks what is said of the user's API server",
     /^(?:Your API server|This run|A server without a watch cache|With resourceVersion=0, its watch cache)\b.*\n/gm,

@@ -1,4 +1,4 @@
-/** The pages that are worked out on a context are those that the engine reads from its etcd. */
+/** The pages that are inferred on a context are those that the engine reads from its etcd. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import * as fc from 'fast-check';

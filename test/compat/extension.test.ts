@@ -237,7 +237,7 @@ describe('data stored by a released version', () => {
   });
 
   // The sample is from VS Code's storage, after that release listed on a context and from a stream.
-  it("reads the history of 1.1.0, with etcd's worked-out pages", () => {
+  it("reads the history of 1.1.0, with etcd's inferred pages", () => {
     const memory = remembered({ 'etcdList.history': laterHistory });
     expect(new History(memory).entries()).toEqual(laterHistory);
   });
@@ -526,22 +526,22 @@ describe('the history of 1.6.0', () => {
   const entries = new History(remembered(costStorage.workspaceState)).entries();
 
   it.each([
-    ['staging', 'pods', '5', '0 keys · with API server defaults → 5 Pods · 7.2 kB · 47 ms'],
-    ['staging', 'pods', '', '0 keys · with API server defaults → 10 Pods · 14.1 kB · 39 ms'],
-    ['staging', 'events', '2', '14 keys · 3 requests · worked out → 2 Events · 1.4 kB · 35 ms'],
+    ['staging', 'pods', '5', '0 keys · assuming default settings → 5 Pods · 7.2 kB · 47 ms'],
+    ['staging', 'pods', '', '0 keys · assuming default settings → 10 Pods · 14.1 kB · 39 ms'],
+    ['staging', 'events', '2', '14 keys · 3 requests · inferred → 2 Events · 1.4 kB · 35 ms'],
     // After Next page.
     [
       'staging',
       'events',
       '3',
-      '42 keys · 6 requests · worked out → 6 Events · 2 pages · 4.1 kB · 85 ms',
+      '42 keys · 6 requests · inferred → 6 Events · 2 pages · 4.1 kB · 85 ms',
     ],
     // After Fetch all pages, without and with a selector.
     [
       'staging',
       'events',
       '25',
-      '60 keys · 3 requests · worked out → 60 Events · 3 pages · 38.2 kB · 107 ms',
+      '60 keys · 3 requests · inferred → 60 Events · 3 pages · 38.2 kB · 107 ms',
     ],
     [
       'staging',
@@ -571,9 +571,9 @@ describe('the history of 1.7.0', () => {
   const withLimit = (limit: string) => entries.find(({ query }) => query.limit === limit)!;
 
   it.each([
-    ['5', 1, '0 keys · with API server defaults → 5 Pods · 7.2 kB · 36 ms'],
-    ['3', 2, '0 keys · with API server defaults → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
-    ['12', 'all', '30 keys · 3 requests · worked out → 30 Events · 3 pages · 17.4 kB · 54 ms'],
+    ['5', 1, '0 keys · assuming default settings → 5 Pods · 7.2 kB · 36 ms'],
+    ['3', 2, '0 keys · assuming default settings → 6 Pods · 2 pages · 8.8 kB · 27 ms'],
+    ['12', 'all', '30 keys · 3 requests · inferred → 30 Events · 3 pages · 17.4 kB · 54 ms'],
     ['2', 1, '254 keys · 7 requests · 63.5 kB · measured → 2 Pods · 144 ms'],
     ['20', 2, '40 keys · 2 streams · 10.0 kB · measured → 40 Pods · 2 pages · 120 ms'],
   ])('has the cost of the run with the limit %s, and its pages: %s', (limit, extent, plan) => {
@@ -658,7 +658,7 @@ describe("the state of the panel's tab", () => {
     expect(figureTexts(pinned!)).toEqual(['4 etcd requests', '30 keys', '3.0 kB']);
   });
 
-  it("of 1.1.0 restores etcd's worked-out pages of a run on a context", () => {
+  it("of 1.1.0 restores etcd's inferred pages of a run on a context", () => {
     const entry = { ...laterHistory[0], follow: false, isContinued: false };
     const { run } = open({ ...panelStates['1.0.0 on a context'], run: { entry } });
     expect(planText(run!)).toBe('keys unknown → 5 Pods · 7.2 kB · 156 ms');
@@ -681,7 +681,7 @@ describe("the state of the panel's tab", () => {
   // The sample is from the same window as storage-1.3.0.json.
   it("of 1.3.0 restores a context's scanned objects, and a pinned run on an etcd", () => {
     const { run, pinned } = open(panelStates['1.3.0']);
-    expect(planText(run!)).toBe('0 keys · with API server defaults → 5 Pods · 7.2 kB · 90 ms');
+    expect(planText(run!)).toBe('0 keys · assuming default settings → 5 Pods · 7.2 kB · 90 ms');
     expect(figuresOf(run!).scanned).toBe(60);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
     expect(chartContent(run!, pinned)?.drawing).toMatchObject({
@@ -724,7 +724,7 @@ describe("the state of the panel's tab", () => {
       ['the update', updated],
       ['one more reload', open(JSON.parse(JSON.stringify(savedState(updated))))],
     ])('has a run on a context and a pinned run on an etcd after %s', (_, { run, pinned }) => {
-      expect(planText(run!)).toBe('0 keys · with API server defaults → 5 Pods · 7.2 kB · 47 ms');
+      expect(planText(run!)).toBe('0 keys · assuming default settings → 5 Pods · 7.2 kB · 47 ms');
       expect(planOfRun(run!).yours).toMatchObject({
         version: '1.34',
         lane: { work: { scanned: 60 } },
@@ -757,7 +757,7 @@ describe("the state of the panel's tab", () => {
     const updated = open(panelStates['1.7.0']);
     const reloaded = open(JSON.parse(JSON.stringify(savedState(updated))));
     for (const { run, pinned } of [updated, reloaded]) {
-      expect(planText(run!)).toBe('0 keys · with API server defaults → 5 Pods · 7.2 kB · 36 ms');
+      expect(planText(run!)).toBe('0 keys · assuming default settings → 5 Pods · 7.2 kB · 36 ms');
       expect(figuresOf(run!).scanned).toBe(60);
       expect(figureTexts(pinned!)).toEqual(['7 requests', '254 keys', '63.5 kB']);
       expect(chartContent(run!, pinned)?.drawing).toMatchObject({

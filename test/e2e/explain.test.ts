@@ -125,7 +125,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.ask({ labels: 'app=nginx', limit: '100' });
     await useKubernetesVersion(code, panel, '1.33');
     expect(await explanationText(panel)).toMatch(
-      / 0 keys with API server defaults Your API server 1\.33 .* Kubernetes 1\.33 \(from setting /,
+      / 0 keys assuming default settings Your API server 1\.33 .* Kubernetes 1\.33 \(from setting /,
     );
     code.server.changeSettings({ 'etcdList.featureGates': { ConsistentListFromCache: false } });
     await says(panel, /Your API server 1\.33 does not use its cache /);

@@ -65,7 +65,7 @@ it('bounds a sample without a match, and prefers a run to it', async () => {
 it('agrees with one page of clustered matches, and covers the list to its end', async () => {
   const list = await clusteredPods();
   const { run, estimate } = await list({ limit: '7' });
-  expect(whyRun(run)).toContain('Fixed pages of 7 would have needed 173 requests.');
+  expect(whyRun(run)).toContain('With a fixed page size of 7, this list would take 173 requests.');
   expect(row(estimate, 'naive')).toMatchObject({
     title: 'Fixed pages of 7',
     cost: { requests: exactly(173) },

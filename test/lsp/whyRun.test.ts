@@ -30,7 +30,7 @@ it('explains the doubling, the cap and the stream of a run', async () => {
   const list = await demo(20_000);
   const first = await list({ labelSelector: 'app=nginx', limit: '100' });
   expect(whyRun(first)).toBe(
-    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. Fixed pages of 100 would have needed 100 requests. In return, doubling read 2,799 keys more than needed. Kubernetes never streams a list with both a limit and a selector.',
+    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. With a fixed page size of 100, this list would take 100 requests. In return, doubling read 2,799 keys more than needed. Kubernetes never streams a list with both a limit and a selector.',
   );
   expect(givenByRun(first)).toMatchObject({ keys: '20000', matchRate: '1%' });
   expect(givenByRun(first)?.objectSize).toMatch(/^27\d\dB$/);
@@ -46,7 +46,7 @@ it('explains the doubling, the cap and the stream of a run', async () => {
     'So the pages grew up to the cap of 10,000 keys, and the list read on until no keys were left.',
   );
   expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '150' }, true))).toContain(
-    'With each continue token, the sizes started again at 150. Fixed pages of 150 would have needed at least 134 requests.',
+    'With each continue token, the sizes started again at 150. With a fixed page size of 150, this list would take at least 134 requests.',
   );
   const stopped: Run = { ...first, phase: 'stopped' };
   expect(whyRun(stopped)).toContain('until the run was interrupted. Kubernetes never');

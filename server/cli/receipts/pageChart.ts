@@ -1,4 +1,4 @@
-/** The pages of a list as bars, whether they were measured or worked out. */
+/** The pages of a list as bars, whether they were measured or inferred. */
 import { sum } from '#common/collections/sum';
 import { barText } from '#common/text/bar';
 import { bytesText, counted, thousands } from '#common/text/numbers';
@@ -23,7 +23,7 @@ export function pageChart(pages: readonly ChartPage[], { notes, style }: Context
 
   const [shown, rest] = [pages.slice(0, MAX_BARS), pages.slice(MAX_BARS)];
   const measures = pages[0]?.measured ? ['matched', 'bytes', 'time'] : [];
-  const table = [['request', 'page', 'keys', ...measures], ...shown.map(pageCells)];
+  const table = [['request', 'page size', 'keys', ...measures], ...shown.map(pageCells)];
   const [header = '', ...rows] = alignTable(table, { isRight: () => true, gap: 2 });
   const room = (notes.columns ?? 80) - header.length - 3;
   const width = Math.max(1, Math.min(MAX_BAR_WIDTH, room));

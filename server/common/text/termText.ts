@@ -11,7 +11,7 @@ export interface TermCount {
   readonly moreValues: number;
 }
 
-export const TERM_HEADERS: readonly string[] = ['WITHOUT', 'MATCH', 'THEY HAVE'];
+export const TERM_HEADERS: readonly string[] = ['IF YOU DROP', 'MATCHES', 'THEIR VALUES'];
 
 /** The sentences that the table needs, if any. */
 export function termNotes(terms: readonly TermCount[], fieldSelector: string): string[] {

@@ -17,7 +17,7 @@ export const LIST_REASONS: readonly Reason[] = [
     title: () => 'the server no longer has the requested revision',
     meaning: 'An informer then lists again, which is harmless unless it happens often.',
     advice:
-      "If it repeats, make the client list again after a 410, and watch with bookmarks. Watch from a list's resourceVersion: an object's is that of its last write.",
+      "If it repeats, make the client list again after a 410, and watch with bookmarks. Start the watch from the list's resourceVersion, not from an object's, which can be much older.",
     nextStep: 'If it repeats, make the client list again after a 410, and watch with bookmarks.',
   },
   {

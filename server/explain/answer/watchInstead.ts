@@ -19,7 +19,8 @@ export function withWatch(
     name: 'watch',
     title: plan.asked.isKubectl ? 'List once, then watch with -w' : 'List once, then watch',
     saves: 'reading etcd on every call',
-    changes: 'Helps only a program that repeats this list. It must keep the objects.',
+    changes:
+      'This helps only if a program repeats the list. That program must then keep its own copy of the objects.',
     format: 'json',
     cost,
   };

@@ -1,4 +1,4 @@
-/** What is worked out after a run: its cost plan, and on a context the pages that it would take from etcd. */
+/** What is inferred after a run: its cost plan, and on a context the pages that it would take from etcd. */
 import * as v from 'valibot';
 import { flag, listOf, record, type TypeOf } from '../messages/schema';
 import { CostPlan } from './costPlan';
@@ -16,7 +16,7 @@ export const EtcdCost = record({
 });
 export type EtcdCost = TypeOf<typeof EtcdCost>;
 
-/** The etcd pages of each list. Empty unless every list was worked out: a part would pass for the whole. */
+/** The etcd pages of each list. Empty unless every list was inferred: a part would pass for the whole. */
 export function etcdPagesOf(lists: readonly WorkedOut[] = []): EtcdPages[] {
   const all = lists.flatMap(({ etcd }) => etcd ?? []);
   return all.length === lists.length ? all : [];
@@ -42,6 +42,6 @@ export function joinPageServers(lists: readonly WorkedOut[]): PageServers {
   return { servedBy, ...(isProbed && { isProbed }) };
 }
 
-/** `2 one-row requests of our own (2.1 kB)`; empty if none. */
+/** `2 extra requests (2.1 kB)`; empty if none. */
 export const countingReadsText = (cost: EtcdCost | undefined): string =>
   ownRequestsText({ ownRequests: cost?.lists.flatMap((list) => list.ownRequests) ?? [] });

@@ -26,8 +26,8 @@ export function listCost(total: ListTotal): Pick<ListTotal, 'requests' | 'durati
   };
 }
 
-/** `Not counted: 1 request to check for RangeStream.`; empty if there were no such reads. */
+/** `Not in these totals: 1 request to check for RangeStream.`; empty if there were no such reads. */
 export function notCountedText(total: OwnReads): string {
   const reads = describeOwnReads(total);
-  return reads === '' ? '' : `Not counted: ${reads}.`;
+  return reads === '' ? '' : `Not in these totals: ${reads}.`;
 }

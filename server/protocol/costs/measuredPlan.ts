@@ -23,7 +23,7 @@ const WHY_UNKNOWN = {
   failed: 'unfinished',
 } as const;
 
-/** The lane of the user's server until it is worked out, or if it never is. */
+/** The lane of the user's server until it is inferred, or if it never is. */
 export const missingLane = (state: CostPlan['state']): Lane => ({
   is: 'unknown',
   why: WHY_UNKNOWN[state],

@@ -64,7 +64,7 @@ function withPlan(entry: HistoryEntry): HistoryEntry {
   const { total, etcdCost } = entry;
   if (etcdCost === undefined || etcdCost.plan) return entry;
 
-  // The server's counters beat any figure that was worked out.
+  // The server's counters beat any figure that was inferred.
   const measured = measuredPlan({ total, state: 'done' });
   if (isKnown(measured.yours?.lane)) return entry;
 

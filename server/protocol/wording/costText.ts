@@ -59,7 +59,7 @@ export function receiptLines(
   lines.push(isBrief && isDrawn ? revision : joined(figures));
 
   const ownReads = isBrief && !total.samples ? '' : describeOwnReads(total);
-  if (ownReads !== '') lines.push(`not counted: ${ownReads}`);
+  if (ownReads !== '') lines.push(`not in these totals: ${ownReads}`);
 
   // A brief receipt mentions fixed pages only if they would take more requests.
   const hasSavedRequests = (total.naiveRequests ?? 0) > requests;
@@ -138,7 +138,7 @@ export function fixedPagesRequests(total: TotalEntry, hasSeveralLists: boolean):
 }
 
 export const fixedPagesText = (limit: number | bigint, requests: string): string =>
-  `fixed pages of ${thousands(limit)} would have needed ${requests}`;
+  `with a fixed page size of ${thousands(limit)}, this list would take ${requests}`;
 
 /** `100 rows from 12,700 keys in 7 requests`, or `100 rows in 1 request · 230.0 kB · 45 ms`. */
 export function rowsCostText(total: ListTotal): string {

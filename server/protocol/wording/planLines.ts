@@ -1,6 +1,7 @@
 /** A cost plan as lines of text: drawn for a terminal, or in sentences. */
 import { joined } from '#common/text/sentences';
 import { textWidth } from '#common/text/width';
+import { wrapText } from '#common/text/wrapText';
 import type { CostPlan, YourServer } from '../costs/costPlan';
 import { gotDetails, laneLabels, type LaneLabels } from './planLabels';
 import { planLead, planSentences, unsaidNote } from './planSentences';
@@ -11,6 +12,8 @@ const START = 'etcd ';
 /** With these widths, the columns of most plans begin at the same place, and fit 80. */
 const MIN_ARROW_WIDTH = 26;
 const MIN_SERVER_WIDTH = 30;
+/** What a server does may wrap, but not in a narrower column than this. */
+const MIN_WRAP_WIDTH = 27;
 
 export interface DrawOptions {
   readonly columns: number;
@@ -20,7 +23,7 @@ export interface DrawOptions {
   readonly emphasize?: (text: string) => string;
 }
 
-/** Draws two lines for each lane. Undefined if they need more than `columns`. */
+/** Draws two or more lines for each lane. Undefined if they need more than `columns`. */
 export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undefined {
   const { columns, versionAdvice, emphasize = (text: string): string => text } = options;
   const lanes = laneLabels(plan).map((lane) => ({
@@ -39,8 +42,9 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
   );
   const gotWidth = widest(0, ({ rows, got }) => Math.max(...[rows, ...got].map(textWidth)));
   const room = columns - START.length - arrowWidth - gotWidth - 2;
+  const maxWorkWidth = Math.max(room, MIN_WRAP_WIDTH);
   const serverWidth = widest(Math.min(MIN_SERVER_WIDTH, room), ({ title, does }) =>
-    Math.max(textWidth(title) + ' ─>'.length, textWidth(does) + 1),
+    Math.max(textWidth(title) + ' ─>'.length, Math.min(textWidth(does) + 1, maxWorkWidth)),
   );
   if (serverWidth > room) return undefined;
 
@@ -48,12 +52,16 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
   return lanes.flatMap(({ arrow, keys, detail, title, does, rows, got }) => {
     const label = centered(` ${keys} `, arrowWidth - 1, STROKES[arrow]);
     const server = `${title} ${'─'.repeat(serverWidth - textWidth(title) - 2)}>`;
-    const work = does + ' '.repeat(serverWidth - textWidth(does));
-    const [firstGot = '', ...moreGot] = packed(got, columns - gotStart);
+    const work = wrapText(does, '', '', serverWidth - 1);
+    const arrived = packed(got, columns - gotStart);
+    const below = Array.from({ length: Math.max(1, work.length, arrived.length) }, (_, i) => {
+      const left = ' '.repeat(START.length) + centered(i === 0 ? detail : '', arrowWidth, ' ');
+      const padding = ' '.repeat(serverWidth - textWidth(work[i] ?? ''));
+      return `${left} ${work[i] ?? ''}${padding} ${arrived[i] ?? ''}`.trimEnd();
+    });
     return [
       `${START}${label.replace(keys, () => emphasize(keys))}> ${server} ${rows}`,
-      `${' '.repeat(START.length)}${centered(detail, arrowWidth, ' ')} ${work} ${firstGot}`.trimEnd(),
-      ...moreGot.map((line) => ' '.repeat(gotStart) + line),
+      ...below,
     ].filter((line) => line !== '');
   });
 }

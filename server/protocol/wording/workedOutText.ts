@@ -1,4 +1,4 @@
-/** The words around etcd's pages that were worked out on a context. */
+/** The words around etcd's pages that were inferred on a context. */
 import { bytesText, counted } from '#common/text/numbers';
 import type { WhyNoPages, WorkedOut } from '../costs/served';
 
@@ -18,18 +18,18 @@ const WHY: Readonly<Record<Exclude<WhyNoPages, 'otherServer'>, string>> = {
   impossibleCount: "the server's count of objects cannot be true",
 };
 
-/** Says why etcd's pages are not worked out. Empty if they are, or if another server answers. */
+/** Says why etcd's pages are not inferred. Empty if they are, or if another server answers. */
 export function whyNoPagesText({ why, message }: Pick<WorkedOut, 'why' | 'message'>): string {
   if (why === undefined || why === 'otherServer') return '';
 
   const detail = message === undefined ? '' : ` (${message.replace(/\.$/, '')})`;
-  return `etcd's pages are not worked out: ${WHY[why]}${detail}.`;
+  return `etcd's pages could not be inferred: ${WHY[why]}${detail}.`;
 }
 
-/** `2 one-row requests of our own (2.1 kB)`; empty if we sent none. */
+/** `2 extra requests (2.1 kB)`; empty if we sent none. */
 export function ownRequestsText({ ownRequests }: WorkedOut): string {
   if (ownRequests.length === 0) return '';
 
   const bytes = ownRequests.reduce((sum, request) => sum + request.bytes, 0);
-  return `${counted(ownRequests.length, 'one-row request')} of our own (${bytesText(bytes)})`;
+  return `${counted(ownRequests.length, 'extra request')} (${bytesText(bytes)})`;
 }

@@ -126,10 +126,10 @@ const lines = (texts: readonly unknown[]): string =>
 const rowsLike = (row: RegExp) => (answer: string) => answer.match(row) ?? [];
 const PODS = rowsLike(/\b(?:db|web|zk)-\d\b/g);
 
-const ETCD_PAGES: Gap = { request: /limit=1\b/, says: /not worked out/ };
+const ETCD_PAGES: Gap = { request: /limit=1\b/, says: /not be inferred/ };
 const VERSION: Gap = {
   request: /^\/version/,
-  says: /version could not be read|\(unknown version, measured\)|not worked out: .* in time/,
+  says: /version could not be read|\(unknown version, measured\)|not be inferred: .* in time/,
 };
 const NO_METRICS: Gap = { request: /^\/metrics/, says: /metrics could not be read/ };
 const NO_SAMPLE: Gap = { request: /limit=/, says: /nothing was measured/ };
@@ -186,7 +186,7 @@ const cases: Case[] = [
   },
   {
     ...command('get pods -n shop -l app=web --limit=2 --server-counters'),
-    shows: /keys evaluated · worked out/,
+    shows: /This tool sent \d extra request/,
     rows: PODS,
     gaps: [VERSION, ETCD_PAGES, { request: /^\/metrics/, says: /counters are unknown/ }],
   },
@@ -225,10 +225,10 @@ const cases: Case[] = [
     shows: /Did you mean/i,
     gaps: [
       // Without the probe, or the version that it needs, the plan rests on the rules and says so.
-      { request: /probe/, says: /API server defaults|by default|default settings|not worked out/ },
+      { request: /probe/, says: /by default|default settings|not be inferred/ },
       {
         ...VERSION,
-        says: /version could not be read|API server defaults|by default|default settings|not worked out/,
+        says: /version could not be read|by default|default settings|not be inferred/,
       },
       ETCD_PAGES,
       { request: /limit=8/, says: /labels could not be read/ },
@@ -386,7 +386,7 @@ const cases: Case[] = [
     gaps: [
       {
         request: /^\/metrics/,
-        says: /^Your API server .*(?:default settings|worked out|estimated)/m,
+        says: /^Your API server .*(?:default settings|inferred|estimated)/m,
       },
     ],
     faults: FEW_FAULTS,

@@ -155,7 +155,7 @@ describe('get', () => {
     ['get pods --endpoints ,', 'has no endpoint'],
     ['--endpoints x', '--endpoints goes after the command it belongs to'],
     ['-n web gte pods', 'unknown command "gte"; did you mean get?'],
-    ['get all', 'For every kind, write /registry/ in its place'],
+    ['get all', 'To list all kinds, use "/registry/" instead of "all"'],
     ['describe pod web-1', 'use "etcd-list get RESOURCE NAME -o yaml"'],
     ['completion', 'completion needs a shell: bash, zsh, fish, powershell'],
     ['gte pods', 'unknown command "gte"; did you mean get?'],

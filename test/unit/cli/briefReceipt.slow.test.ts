@@ -53,13 +53,13 @@ describe('a list', () => {
     expect((await screen('get nodes -n a -l id=f --limit=1')).lines).toEqual(
       like(
         /^node\/f$/,
-        /^request +page +keys +matched +bytes +time$/,
+        /^request +page size +keys +matched +bytes +time$/,
         /^ +1 +1 +1 +0 +\d+ B .* ms {2}█{6}$/,
         /^ +2 +2 +2 +0 .* █{12}$/,
         /^ +3 +4 +4 +1 .* █{24}$/,
         /^7 fetched : 6 evaluated : 1 returned {3}7\.0 keys read per object$/,
         /^3 requests · /,
-        /^fixed pages of 1 would have needed 6 requests$/,
+        /^with a fixed page size of 1, this list would take 6 requests$/,
         /^more may follow; next page \(add --follow for the rest\):$/,
         /^ {2}etcd-list get nodes .* --continue=ey\S+$/,
         WARNING,
@@ -134,7 +134,7 @@ it('draws ten bars within the terminal, and sums up the rest', () => {
   const { context } = keptContext();
   const lines = pageChart(pages, { ...context, notes: { ...context.notes, columns: 30 } });
   expect([...lines.slice(0, 2), ...lines.slice(10)]).toEqual([
-    'request  page  keys',
+    'request  page size  keys',
     '      1     1     1  ▏',
     '     10   512   512  ████████',
     'and 2 more requests with 3,072 keys',

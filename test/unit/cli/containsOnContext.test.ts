@@ -63,7 +63,7 @@ describe('a list', () => {
 
     // The second request has three matches, so the third ends before the last of them.
     expect(limits()).toEqual([2, 4, 3]);
-    expect(first.stderr).not.toContain('worked out');
+    expect(first.stderr).not.toMatch(/inferred|extra request/);
     const token = /--continue=(\S+)/.exec(first.stderr)?.[1] ?? '';
     const second = await get(`configmaps --contains=amber -o name --limit=3 --continue=${token}`);
     expect(second.names).toEqual(['c05', 'c06', 'c30']);

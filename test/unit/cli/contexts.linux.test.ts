@@ -78,7 +78,7 @@ describe('--context', () => {
       ...['get', 'secrets', '-l', 'owner=helm', '--limit=3', '--context=a'],
     );
     expect(code).toBe(0);
-    expect(said).toContain('not worked out: this context goes through kubectl');
+    expect(said).toContain('not be inferred: this context goes through kubectl');
     expect(said).not.toMatch(/failed|of our own/);
   });
 

@@ -49,7 +49,7 @@ describe("the size of kubectl's answer", () => {
   });
 
   it.each([
-    ['', "kubectl's table is usually smaller than the objects, whose size is unknown"],
+    ['', "The size of the objects is unknown (kubectl's table is usually smaller)"],
     ['-o json', 'The size of the objects is unknown'],
   ])('without a size and with "%s" is worded as: %s', async (flags, sentence) => {
     expect(await explain('--keys=60', `kubectl get secrets -n lab ${flags}`)).toContain(sentence);

@@ -187,7 +187,7 @@ describe('the text receipt', () => {
     expect(rest).toEqual([
       '12,700 fetched : 9,901 evaluated : 100 returned   127 keys read per object returned',
       '7 requests · 409.6 kB · 312 ms · revision 84213',
-      'fixed pages of 100 would have needed 100 requests',
+      'with a fixed page size of 100, this list would take 100 requests',
     ]);
   });
 
@@ -199,7 +199,7 @@ describe('the text receipt', () => {
       totals.add({ ...total, examined });
       totals.add({ ...total, examined });
     });
-    expect(notes).toContain(`fixed pages of 100 would have needed ${text}`);
+    expect(notes).toContain(`with a fixed page size of 100, this list would take ${text}`);
   });
 
   it('prints requests in order when a later one ends first', () => {
@@ -253,8 +253,8 @@ describe('the text receipt', () => {
     });
     expect(notes.slice(1)).toEqual([
       '1 request · 0 B · 312 ms · revision 84213',
-      'not counted: 1 request to check for RangeStream',
-      'fixed pages of 100 would have needed 1 request',
+      'not in these totals: 1 request to check for RangeStream',
+      'with a fixed page size of 100, this list would take 1 request',
     ]);
   });
 
@@ -268,7 +268,7 @@ describe('the text receipt', () => {
     expect(notes[0]).toMatch(/ {2}sample, not counted$/);
     expect(notes.slice(3)).toEqual([
       '1 request · 7.0 kB · 300 ms · revision 84213',
-      'not counted: 1 request to plan the read (100 keys, 2.0 kB, 12 ms) and 1 to check for RangeStream',
+      'not in these totals: 1 request to plan the read (100 keys, 2.0 kB, 12 ms) and 1 to check for RangeStream',
     ]);
   });
 

@@ -23,7 +23,7 @@ import { FakeMemory } from './support';
 
 const { workspaceState } = stored;
 const etcd = { name: 'guarded', endpoints: ['127.0.0.1:36335'], user: 'reader' };
-const LAST_PLAN = '0 keys · worked out → 6 Pods · 2 pages · 1.0 kB · 30 ms';
+const LAST_PLAN = '0 keys · inferred → 6 Pods · 2 pages · 1.0 kB · 30 ms';
 
 function remembered(values: object): FakeMemory {
   const memory = new FakeMemory();

@@ -39,14 +39,17 @@ const STATES = {
     source: 'etcd',
     cost: costOf(inCache(20_000)),
     lanes: [
-      '0 keys with API server defaults → Your API server 1.34 would scan 20,000 in cache',
+      '0 keys assuming default settings → Your API server 1.34 would scan 20,000 cached objects',
       `${OURS} → ${GOT}`,
     ],
   },
   'unknown-version': {
     source: 'etcd',
     cost: costOf(byVersion(fromEtcd(12_700, 7), inCache(20_000))),
-    lanes: ['0 or 12,700 keys unknown → Your API server Choose its version', `${OURS} → ${GOT}`],
+    lanes: [
+      '0 or 12,700 keys depends on the server → Your API server Choose its version',
+      `${OURS} → ${GOT}`,
+    ],
     note: 'By default, your API server answers from its cache if it has Kubernetes 1.31 or later.',
   },
   'ignored-limit': {
@@ -54,7 +57,7 @@ const STATES = {
     query: { resourceVersion: '0' },
     cost: costOf(inCache(20_000), { yours: { ignoresLimit: true, rows: 200 } }),
     lanes: [
-      '0 keys with API server defaults → Your API server 1.34 would scan 20,000 in cache → 200 Pods',
+      '0 keys assuming default settings → Your API server 1.34 would scan 20,000 cached objects → 200 Pods',
       `${OURS} → ${GOT}`,
     ],
     note: 'With resourceVersion=0, its watch cache ignores the limit. To get pages, leave out resourceVersion=0.',
@@ -68,8 +71,8 @@ const STATES = {
     source: 'context',
     cost: firstPageCost,
     lanes: [
-      '0 keys with API server defaults → Your API server 1.34 scans 3,003 in cache',
-      `1,500 keys 4 requests · worked out → Without a cache for comparison, not run → ${ONE_REPLY}`,
+      '0 keys assuming default settings → Your API server 1.34 scans 3,003 cached objects',
+      `1,500 keys 4 requests · inferred → Without a cache for comparison, not run → ${ONE_REPLY}`,
     ],
   },
   'no-cache': {
@@ -79,7 +82,7 @@ const STATES = {
       lists: [workedOut(3003, 400, [100, 200, 400])],
     },
     lanes: [
-      `700 keys 3 requests · worked out → Your API server 1.34 no Pods cache by default → ${ONE_REPLY}`,
+      `700 keys 3 requests · inferred → Your API server 1.34 no Pods cache by default → ${ONE_REPLY}`,
     ],
   },
   'either-or': {
@@ -90,7 +93,9 @@ const STATES = {
       lists: [workedOut(3035, 3035, [])],
       isMetricsForbidden: false,
     },
-    lanes: [`0 or ~3,900 keys unknown → Your API server 1.34 scans its cache → ${TWO_REPLIES}`],
+    lanes: [
+      `0 or ~3,900 keys depends on the server → Your API server 1.34 scans its cache → ${TWO_REPLIES}`,
+    ],
     note: 'By default, your API server answers later pages from its cache only if any Pod changed in the last minutes. Run with server counters',
   },
   measured: {
@@ -98,7 +103,7 @@ const STATES = {
     follow: true,
     cost: { ...costOf(measured), lists: [workedOut(3035, 3035, [])] },
     lanes: [
-      `3,886 keys 44 requests · measured → Your API server 1.34 scanned 3,035 in cache → ${TWO_REPLIES}`,
+      `3,886 keys 44 requests · measured → Your API server 1.34 scanned 3,035 cached objects → ${TWO_REPLIES}`,
     ],
   },
   'scanned-again': {
@@ -106,7 +111,7 @@ const STATES = {
     follow: true,
     cost: { ...costOf(inCache(3036)), lists: [workedOut(3035, 3035, [])] },
     lanes: [
-      `0 keys with API server defaults → Your API server 1.34 scans 3,036 in cache → ${TWO_REPLIES}`,
+      `0 keys assuming default settings → Your API server 1.34 scans 3,036 cached objects → ${TWO_REPLIES}`,
     ],
     note: 'Your API server scans its cache again for each page',
   },
@@ -117,13 +122,13 @@ const STATES = {
       ...costOf({ is: 'exact', work: { servedBy: 'both', keys: 700, scanned: 9000 } }),
       lists: [workedOut(3035, 3035, [])],
     },
-    lanes: [`700 keys worked out → Your API server 1.34 scans 9,000 in cache → ${TWO_REPLIES}`],
+    lanes: [`700 keys inferred → Your API server 1.34 scans 9,000 cached objects → ${TWO_REPLIES}`],
   },
   'scanned-once': {
     source: 'context',
     cost: { ...costOf(inCache(9000)), lists: [workedOut(3035, 100, [100])] },
     lanes: [
-      `0 keys with API server defaults → Your API server 1.34 scans 9,000 in cache → ${ONE_REPLY}`,
+      `0 keys assuming default settings → Your API server 1.34 scans 9,000 cached objects → ${ONE_REPLY}`,
     ],
   },
   uncounted: {
@@ -221,7 +226,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     const { y } = await boxOf(panel, '.results');
 
     answer(STATES.etcd.cost);
-    await panel.says('with API server defaults');
+    await panel.says('assuming default settings');
     expect((await boxOf(panel, '.results')).y).toBe(y);
   });
 
@@ -348,7 +353,7 @@ describe.skipIf(noBrowser)('the plan', () => {
     await panel.tab('Explain').click();
     await panel.says('Cheaper');
     expect(await panel.lanes('.explain-tab')).toEqual([
-      'all Events with API server defaults → Your API server 1.34 does not use its cache → all matches',
+      'all Events assuming default settings → Your API server 1.34 does not use its cache → all matches',
     ]);
     await takePictures(panel, 'explain');
   });

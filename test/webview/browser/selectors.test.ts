@@ -279,7 +279,7 @@ describe.skipIf(noBrowser)('a selector input', () => {
   });
 
   it.each([
-    ['a whole list', {}, ['WITHOUT MATCH THEY HAVE', 'team=teal 1,204 <none> (1,204)']],
+    ['a whole list', {}, ['IF YOU DROP MATCHES THEIR VALUES', 'team=teal 1,204 <none> (1,204)']],
     ['a search', { contains: 'needle' }, []],
     ['a list of the past', { resourceVersion: '5' }, []],
   ])('counts the terms only below an empty, whole list: %s', async (_, more, expected) => {

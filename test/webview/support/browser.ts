@@ -85,7 +85,7 @@ export class Panel {
     await this.shown();
   }
 
-  /** Each lane of the run's plan as it is drawn, as in `0 keys with API server defaults → Your API server 1.34 …`. */
+  /** Each lane of the run's plan as it is drawn, as in `0 keys assuming default settings → Your API server 1.34 …`. */
   async lanes(within = '.totals'): Promise<string[]> {
     await this.settled();
     return this.page.locator(`${within} .lane`).evaluateAll((lanes) =>

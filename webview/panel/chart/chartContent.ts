@@ -1,4 +1,4 @@
-/** What the chart of a run shows: the sizes of its etcd pages, as measured or worked out. */
+/** What the chart of a run shows: the sizes of its etcd pages, as measured or inferred. */
 import { counted, thousands } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import { MAX_PAGE_KEYS } from '#protocol/costs/doublingPages';
@@ -118,7 +118,7 @@ function pageSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefi
 }
 
 /**
- * The chart of etcd's pages, as worked out for a list through an API server. The pages arrive after
+ * The chart of etcd's pages, as inferred for a list through an API server. The pages arrive after
  * the rows. So that those do not jump, a list whose pages can double gets its chart at once, and keeps
  * it even for one request.
  */
@@ -135,10 +135,10 @@ function workedOutSizes(run: Run, pinned: readonly PageRead[]): ChartContent | u
   const clientPages = pages.map(({ request }) => request);
   return {
     caption: CAPTIONS.request,
-    line: `${sizes} keys per request (worked out)`,
+    line: `${sizes} keys per request (inferred)`,
     summary: isReserved
-      ? 'Chart of the requests to etcd, not yet worked out.'
-      : `Chart of ${counted(pages.length, 'request')} to etcd, worked out and not measured. Sizes: ${sizes}. The matches of each request are unknown.${pinnedText(pinned)}`,
+      ? 'Chart of the requests to etcd, not yet inferred.'
+      : `Chart of ${counted(pages.length, 'request')} to etcd, inferred and not measured. Sizes: ${sizes}. The matches of each request are unknown.${pinnedText(pinned)}`,
     drawing: {
       pages,
       pinned,
@@ -148,7 +148,7 @@ function workedOutSizes(run: Run, pinned: readonly PageRead[]): ChartContent | u
       clientPages,
       newest: newestBar(run, clientPages),
       titleOf: (index) =>
-        `Request ${thousands(index + 1)} to etcd: ${counted(pages[index]?.keys ?? 0, 'key')} (worked out)`,
+        `Request ${thousands(index + 1)} to etcd: ${counted(pages[index]?.keys ?? 0, 'key')} (inferred)`,
     },
     requestAt: (index) => pages[index]?.request,
   };

@@ -77,10 +77,10 @@ function workedOutRange(run: Run): KeyRange | undefined {
 
 /**
  * Divides a run's key range into evaluated, fetched but unused, and unread keys. Undefined unless the
- * run's own requests to etcd show its range, or it was worked out.
+ * run's own requests to etcd show its range, or it was inferred.
  */
 export function keyRangeOf(run: Run): KeyRange | undefined {
-  // Without a selector, a worked-out range would only repeat the footer.
+  // Without a selector, a inferred range would only repeat the footer.
   if (run.served) return selectorsOf(run).length > 0 ? workedOutRange(run) : undefined;
 
   const reads = rangeReads(run);

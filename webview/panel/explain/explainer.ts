@@ -290,7 +290,7 @@ function hasNewerRun(opened: QueryToExplain, state: PanelState): boolean {
   return inFile > shown && runInFile(opened, state) !== undefined;
 }
 
-/** A run through an API server, with etcd's pages if they were worked out. */
+/** A run through an API server, with etcd's pages if they were inferred. */
 function servedRun(
   total: ServedTotal,
   cost: EtcdCost | undefined,

@@ -231,7 +231,7 @@ export class ListRunner {
       const { run } = this.store.state;
       if (run?.listId !== listId) return;
 
-      // No API server reports its requests to etcd, so they are worked out afterwards.
+      // No API server reports its requests to etcd, so they are inferred afterwards.
       if (run.isWorkingOut) void workOut(this.store, this.rpc, listId);
       this.checkAfterList(done);
     } catch (error) {

@@ -232,7 +232,7 @@ export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   }
 
   if (before.served && !after.served && pinned.pages.length > 0) {
-    sentences.push("The pinned run's bars are worked out, not measured.");
+    sentences.push("The pinned run's bars are inferred, not measured.");
   }
 
   if (before.isDamaged) sentences.push('The pinned run read a damaged snapshot.');
@@ -248,7 +248,7 @@ export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   const workedOut = [pinned, now].find(({ lane }) => isKnown(lane) && lane.is !== 'measured');
   if (workedOut) {
     sentences.push(
-      `The API server's ${workedOut.scanned === undefined ? 'keys' : 'scans'} are worked out, not measured.`,
+      `The API server's ${workedOut.scanned === undefined ? 'keys' : 'scans'} are inferred, not measured.`,
     );
   }
 

@@ -69,7 +69,7 @@ export interface Run extends Omit<RunRecord, Replaced> {
   readonly lost: number;
   readonly requests: readonly RunRequest[];
   readonly pages: readonly RunPage[];
-  /** What the language server worked out. That of the earlier pages stays until the new one is here, so that rows do not jump. */
+  /** What the language server inferred. That of the earlier pages stays until the new one is here, so that rows do not jump. */
   readonly etcdCost?: EtcdCost | undefined;
   readonly isWorkingOut?: boolean;
   /** The requests before the user last asked for more. */
@@ -158,11 +158,11 @@ export const listsEveryKind = ({ served, query }: Run): boolean => served && isE
 export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
   run.served ? run.pages : run.requests;
 
-/** The run's worked-out cost. Undefined while it lacks the run's last list. */
+/** The run's inferred cost. Undefined while it lacks the run's last list. */
 export const wholeEtcdCost = (run: Run): EtcdCost | undefined =>
   isRunning(run) || run.isWorkingOut ? undefined : run.etcdCost;
 
-/** Whether a run through an API server still waits for etcd's pages to be first worked out. */
+/** Whether a run through an API server still waits for etcd's pages to be first inferred. */
 export const awaitsEtcdCost = (run: Run): boolean =>
   run.served && !run.etcdCost && (isRunning(run) || run.isWorkingOut === true);
 

@@ -25,7 +25,7 @@ export function progressText(run: Run, seconds: number): string {
 /** Names the extra reads, such as samples and counts, that the run's shown cost leaves out; empty if none. */
 export function ownReadsText(run: Run): string {
   const counts = countingReadsText(run.etcdCost);
-  return counts === '' ? notCountedText(ownReadsOf(run)) : `Not counted: ${counts}.`;
+  return counts === '' ? notCountedText(ownReadsOf(run)) : `Not in these totals: ${counts}.`;
 }
 
 /** Counts a run's objects in words: `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */

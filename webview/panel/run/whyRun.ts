@@ -191,7 +191,7 @@ function cacheText(run: Run): string {
   return `The local watch cache answered this run from memory. ${filled}`;
 }
 
-/** Explains the worked-out bars of a list through an API server, if they grow. */
+/** Explains the inferred bars of a list through an API server, if they grow. */
 function workedOutText(run: Run): string {
   if (run.isWorkingOut || !hasGrown(run, barsOf(run))) return '';
   return `etcd cannot filter by ${filterName(run)}. While too few objects match, a server without a watch cache asks etcd again for twice as many keys, up to ${thousands(MAX_PAGE_KEYS)}.`;

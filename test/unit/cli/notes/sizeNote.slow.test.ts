@@ -78,6 +78,6 @@ it('is what explain points to if its sample gives no size', async () => {
     `--kubeconfig=${kubeconfig}`,
   ]);
   expect(stdout.replaceAll('\n', ' ')).toContain(
-    'unknown: to measure it, list them with "etcd-list get -o table".',
+    'unknown: to see their sizes, list them with "etcd-list get -o table".',
   );
 });

@@ -146,7 +146,7 @@ it('prints no table for a generated selector of many terms', async () => {
 it('counts from the watch cache, inside the namespace, and in a pipe only on request', async () => {
   const { source, lists } = await onContext(PODS);
   const { stderr } = await runCommand(['get', 'pods', '-nshop', '-l!role', source]);
-  expect(stderr).toContain('no pods found (--verbose counts each term)\n');
+  expect(stderr).toContain('no pods found (add --verbose to test each term of the selector)\n');
   const before = lists().length;
 
   await explain(source, 'pods', '-nshop', '-l!role');

@@ -38,30 +38,30 @@ describe("etcd's pages", () => {
   const get = ['get', 'nodes', '-l', 'app', '--context=a'];
   const list = (...flags: string[]) => run(script, [...get, ...flags]);
 
-  it('are worked out through kubectl', async () => {
+  it('are inferred through kubectl', async () => {
     const { code, said } = await list('--limit=1');
     expect(code).toBe(0);
     expect(said).toContain('reads 7 keys from etcd in 3 requests.');
     expect(said).toMatch(
-      / 1 +█{6}\n.* 2 +█{12}\n.* 4 +█{24}\n7 of 20 keys evaluated · worked out from 2/,
+      /read from etcd \(inferred, not measured\):\nrequest +page size +keys\n.* 1 +█{6}\n.* 2 +█{12}\n.* 4 +█{24}\nThis tool sent 2 extra requests/,
     );
   });
 
-  it('have a caption of two lines if one would fold', async () => {
-    const { said } = await run(script, [...get, '--limit=1'], 70);
-    expect(said).toContain('\n7 of 20 keys evaluated\nworked out from 2');
+  it('have the share of evaluated keys only with --verbose', async () => {
+    expect((await list('--limit=1', '--verbose')).said).toContain('would evaluate 7 of 20 keys');
+    expect((await list('--limit=1')).said).not.toContain('7 of 20 keys');
   });
 
   it('have no bars for a walk, whose first page is counted', async () => {
     const { said } = await list('--chunk-size=1');
     expect(said).toContain(
-      'reads 20 keys from etcd in 7 requests.\nworked out from 2 one-row requests',
+      'reads 20 keys from etcd in 7 requests.\nThis tool sent 2 extra requests',
     );
   });
 
   it('do not delay a watch', async () => {
     const { printed, said } = await list('--chunk-size=1', '--watch', '-o', 'name');
     expect(printed).toBe('node/a\nnode/b\n');
-    expect(said).not.toContain('worked out');
+    expect(said).not.toMatch(/inferred|extra request/);
   });
 });

@@ -92,7 +92,7 @@ it('shows a sample separately from the requests of the list', () => {
   const lines = runTooltip({ ...entry, total: { ...total, requests: 2, samples } }).split('\n');
   expect(lines.slice(2)).toEqual([
     '1 row from 2 keys in 1 request.',
-    'Not counted: 1 request to plan the read (2 keys, 900 B, 3.0 ms).',
+    'Not in these totals: 1 request to plan the read (2 keys, 900 B, 3.0 ms).',
   ]);
 });
 

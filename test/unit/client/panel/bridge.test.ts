@@ -114,7 +114,7 @@ describe('Bridge', () => {
     expect(onEnd).toHaveBeenCalledTimes(3);
   });
 
-  it('reports the worked-out cost of the given query only', async () => {
+  it('reports the inferred cost of the given query only', async () => {
     const etcdCost = { lists: [], isMetricsForbidden: true };
     const server = new FakeServer({
       'etcdList/list': () => done(),

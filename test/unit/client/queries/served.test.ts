@@ -62,7 +62,7 @@ it('writes what the list takes from etcd, and our own reads', () => {
   collected.done(done({ total }));
   collected.etcdCost = { ...etcdCost, plan: servedPlan(exactLane({ keys: 6, requests: 2 })) };
   expect(resultsText([collected], at)).toContain(
-    'reads 6 keys from etcd in 2 requests.\nNot counted: 1 one-row request of our own (4.6 kB).',
+    'reads 6 keys from etcd in 2 requests.\nNot in these totals: 1 extra request (4.6 kB).',
   );
 });
 
@@ -112,7 +112,7 @@ it('says in Recent that the replies showed who served', () => {
   const plan = servedPlan(exactLane({ keys: 0, scanned: 240 }));
   const shown = { ...plan, yours: { ...plan.yours!, settings: 'replies' as const } };
   expect(runTooltip({ ...entry, etcdCost: { ...etcdCost, plan: shown } })).toContain(
-    '(Kubernetes 1.34, worked out) reads no keys',
+    '(Kubernetes 1.34, inferred) reads no keys',
   );
 });
 

@@ -156,7 +156,7 @@ longer     bcd   120m  2.0 kB  app=nginx     84213
 2 rows · more may follow
 12,700 fetched : 9,901 evaluated : 100 returned   127 keys read per object returned
 7 requests · 2.5 kB · 312 ms · revision 84213
-fixed pages of 100 would have needed 100 requests
+with a fixed page size of 100, this list would take 100 requests
 continue: eyJ2
 `);
     const two = resultsText([all, new Collected('Query 2', 0)], now);

@@ -17,7 +17,7 @@ describe('statusView', () => {
   it.each<[RangeStreamAnswer, string]>([
     [{ answer: 'supported' }, 'etcd prod · RangeStream ✓'],
     [{ answer: 'supported', retryAt: now + 492_000 }, 'etcd prod · RangeStream ✓'],
-    [{ answer: 'notSupported' }, 'etcd prod · no RangeStream'],
+    [{ answer: 'notSupported' }, 'etcd prod · RangeStream not in use'],
     [{ answer: 'unknown', reason: 'HTTP 404' }, 'etcd prod · RangeStream ?'],
     [{ answer: 'gateOff' }, 'etcd prod · RangeStream off'],
   ])('shows %o as %s', (answer, text) => {
@@ -91,7 +91,7 @@ describe('statusView', () => {
       rangeStream: { answer: 'gateOff' },
       rangeStreamEvidence: 'Its feature gate is off.',
     });
-    expect(text).toBe('prod · no RangeStream');
+    expect(text).toBe('prod · RangeStream not in use');
     expect(label).toBe('prod: RangeStream is not in use. Its feature gate is off.');
     expect(answered({ answer: 'gateOff' }).label).toContain('turned off in this extension');
   });

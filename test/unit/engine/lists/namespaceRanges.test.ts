@@ -179,7 +179,7 @@ it.each([
 ])('get %s compares with fixed pages and an estimate: %s', async (words, compares) => {
   const { live } = await open(IN_SHOP);
   const { stderr } = await runCommand(['get', ...words.split(' '), '--verbose', '--explain', live]);
-  expect(stderr.includes('would have needed')).toBe(compares);
+  expect(stderr.includes('with a fixed page size')).toBe(compares);
   expect(stderr.includes('no estimate: this list reads one range')).toBe(!compares);
   expect(stderr).not.toContain('upper bound');
 });

@@ -118,7 +118,7 @@ describe('one page on a context', () => {
   it('says why the keys of Events are unknown, but needs no count to know that a cache reads none', () => {
     const workedOut = { why: 'failed', message: '403 Forbidden.', ownRequests: [] } as const;
     expect(planTexts(onContext(V134, { request: { resource: 'events' }, workedOut }))[1]).toBe(
-      "etcd's pages are not worked out: our request to count the keys failed (403 Forbidden).",
+      "etcd's pages could not be inferred: our request to count the keys failed (403 Forbidden).",
     );
     const cached = onContext(V134, { workedOut });
     expect(keysOf(cached)).toEqual(['0 keys']);

@@ -100,7 +100,7 @@ describe('cheaper ways', () => {
   it('offer larger pages for the URL of a small page, unless its limit is 1', () => {
     const first = (uri: string) => cheaperWays(asked(uri), server('1.34'), PODS)[0];
     for (const uri of ['pods?limit=40', 'events?limit=10']) {
-      expect(first(uri)?.changes).toContain('Helps only a client that reads all pages.');
+      expect(first(uri)?.changes).toContain('This helps only if the client reads all pages.');
     }
     expect(first('pods?limit=40')?.saves).toBe('about 46 requests to the API server');
     expect(first('pods?limit=1')?.name).toBe('indexedField');

@@ -84,7 +84,7 @@ describe('the counts', () => {
     expect(answer).toContain(`(${figures?.sent} as`);
   });
 
-  it('come from the worked-out pages without counters', () => {
+  it('come from the inferred pages without counters', () => {
     const workedOut = { etcd: { keys: 20_000, evaluated: 9901, pages: [] }, ownRequests: [] };
     expect(afterRun(NGINX, { workedOut }).answer).toContain(
       'scan 20,000 Pods in its watch cache. It sends 100 Pods',

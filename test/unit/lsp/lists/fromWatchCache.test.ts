@@ -86,7 +86,9 @@ it('names the read that filled the cache in the run that caused it, and on its l
   const asked = { ...cached, limit: '5' };
   const run = await list(client, asked, confirmed);
   const { total } = await list(client, asked, { more: { run } });
-  expect(notCountedText(total)).toBe('Not counted: 50 keys from etcd to fill the watch cache.');
+  expect(notCountedText(total)).toBe(
+    'Not in these totals: 50 keys from etcd to fill the watch cache.',
+  );
   expect(rowsCostText(total)).toBe('10 rows from the watch cache');
   expect(notCountedText((await list(client, asked)).total)).toBe('');
 });

@@ -44,7 +44,7 @@ const eitherOr: CostPlan = {
 it('draws a lane for the server and one for our run', () => {
   expect(drawPlan(onEtcd, { columns: 80 })).toEqual([
     'etcd ───────── 0 keys ────────> Your API server 1.34 ────────> 100 Pods',
-    '      with API server defaults  would scan 20,000 in cache',
+    '      assuming default settings  would scan 20,000 cached objects',
     'etcd ━━━━━━ 12,700 keys ━━━━━━> This run ────────────────────> 100 Pods',
     '        7 requests · 34.8 MB    direct read, without a cache   566 ms',
   ]);
@@ -126,24 +126,42 @@ const uncounted = (reads: 'all' | 'untilFull') =>
   ({ is: 'unknown', servedBy: 'etcd', why: 'notCounted', reads }) as const;
 
 it.each<[Lane, YourServer['settings'], string, string, string]>([
-  [cached, 'defaults', '0 keys', 'with API server defaults', 'assumes default settings'],
-  [cached, 'flags', '0 keys', 'worked out', 'flags'],
-  [cached, 'replies', '0 keys', 'worked out', 'continue tokens'],
-  [cached, 'probe', '0 keys', 'worked out', 'request of ours'],
+  [cached, 'defaults', '0 keys', 'assuming default settings', 'assumes default settings'],
+  [cached, 'flags', '0 keys', 'inferred', 'flags'],
+  [cached, 'replies', '0 keys', 'inferred', 'continue tokens'],
+  [cached, 'probe', '0 keys', 'inferred', 'request of ours'],
   [{ ...fromEtcd, is: 'measured' }, 'counters', '700 keys', 'measured', 'metrics'],
-  [fromEtcd, 'defaults', '700 keys', 'worked out', 'assumes default settings'],
+  [fromEtcd, 'defaults', '700 keys', 'inferred', 'assumes default settings'],
   [estimated, 'replies', '~3,890 keys', 'estimated', 'allows 3,000 to 6,400 keys.'],
   [
     uncounted('all'),
     'defaults',
     'all Pods',
-    'with API server defaults',
+    'assuming default settings',
     'assumes default settings',
   ],
-  [byVersion(fromEtcd, cached), 'defaults', '0 or 700 keys', 'unknown', 'default settings'],
-  [byVersion(uncounted('all'), cached), 'flags', '0 or all Pods', 'unknown', 'flags'],
-  [byVersion(uncounted('untilFull'), cached), 'flags', '0 or more keys', 'unknown', 'flags'],
-  [byVersion(cached, cached), 'defaults', '0 keys', 'with API server defaults', 'default settings'],
+  [
+    byVersion(fromEtcd, cached),
+    'defaults',
+    '0 or 700 keys',
+    'depends on the server',
+    'default settings',
+  ],
+  [byVersion(uncounted('all'), cached), 'flags', '0 or all Pods', 'depends on the server', 'flags'],
+  [
+    byVersion(uncounted('untilFull'), cached),
+    'flags',
+    '0 or more keys',
+    'depends on the server',
+    'flags',
+  ],
+  [
+    byVersion(cached, cached),
+    'defaults',
+    '0 keys',
+    'assuming default settings',
+    'default settings',
+  ],
 ])('says how it knows the keys: case %#', (lane, settings, label, basis, evidence) => {
   const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings, lane } });
   expect(yours).toMatchObject({ keys: label, basis });
@@ -151,8 +169,8 @@ it.each<[Lane, YourServer['settings'], string, string, string]>([
 });
 
 it.each<[Lane, string]>([
-  [fromEtcd, 'worked out'],
-  [uncounted('all'), 'worked out'],
+  [fromEtcd, 'inferred'],
+  [uncounted('all'), 'inferred'],
   [estimated, 'estimated'],
   [byVersion(fromEtcd, cached), 'not certain'],
 ])('says in the sentence how it knows the keys: case %#', (lane, basis) => {
@@ -174,7 +192,7 @@ it('gives no basis and no evidence for an arrow without a figure', () => {
 
 it('draws the basis of a lane that did not run', () => {
   const drawing = drawPlan({ ...eitherOr, uncached: fromEtcd }, { columns: 100 });
-  expect(drawing?.at(-1)).toMatch(/3 requests · worked out +for comparison, not run$/);
+  expect(drawing?.at(-1)).toMatch(/3 requests · inferred +for comparison, not run$/);
 });
 
 it.each<[Lane, YourServer['settings'], string | undefined]>([

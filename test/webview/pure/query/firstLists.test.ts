@@ -135,7 +135,7 @@ describe('the link to the doubling pages', () => {
     ['a stopped list', listed({}, { phase: 'stopped' })],
     ['another connection', listed({}, { connectionNumber: 77 })],
     ['a watch', { ...listed(), watch: { ...noWatch, rows: shopRows } }],
-    ['pages that are not worked out', listed({}, { served: true }, context())],
+    ['pages that are not inferred', listed({}, { served: true }, context())],
     ['Kubernetes 1.29', listed({}, served, context({ kubernetesVersion: 'v1.29.4' }))],
   ])('is not offered with %s', (_, state) => {
     expect(doublingOffer(state)).toBeUndefined();

@@ -153,10 +153,10 @@ describe('the difference on a context without counters', () => {
     expect(figureTexts(figuresOf(unknown))[1]).toBe('keys unknown');
   });
 
-  it('compares only the keys with those of an etcd, and says that they are worked out', () => {
+  it('compares only the keys with those of an etcd, and says that they are inferred', () => {
     const runs = [figuresOf(onEtcd()), figuresOf(fromEtcd)] as const;
     expect(differenceTexts(...runs)).toEqual(['not comparable', '94 % fewer', 'not comparable']);
-    expect(cautions(...runs)).toContain("The API server's keys are worked out, not measured.");
+    expect(cautions(...runs)).toContain("The API server's keys are inferred, not measured.");
   });
 });
 

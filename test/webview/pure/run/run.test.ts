@@ -215,7 +215,7 @@ describe('a sample before a list without a limit', () => {
   ];
   const total = data.total({ requests: 2, fetched: 300, returned: 1, durationMs: 42, samples });
   const kind = { one: 'Pod', many: 'Pods' };
-  const apart = 'Not counted: 1 request to plan the read (100 keys, 2.0 kB, 12 ms).';
+  const apart = 'Not in these totals: 1 request to plan the read (100 keys, 2.0 kB, 12 ms).';
   const cost = '300 keys · 1 request · 7.0 kB · measured → 1 Pod · 30 ms';
 
   it('is shown separately during and after the list', () => {
@@ -334,7 +334,7 @@ describe('the end of a list', () => {
       event(0, { kind: 'request', request: stream, done: true }),
       event(1, { kind: 'request', request: data.request(2), done: true }),
     ]);
-    const apart = 'Not counted: 1 request to check for RangeStream.';
+    const apart = 'Not in these totals: 1 request to check for RangeStream.';
     expect(planText(asked)).toContain(' · 1 request · ');
     expect(ownReadsText(asked)).toBe(apart);
     const { total } = data.done();

@@ -189,12 +189,12 @@ function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): Legend
   if (!hasStrip && pages.some(({ unused = 0 }) => unused > 0)) add('unused', 'not checked');
   if (hasMatches) add('matched', 'matched');
   if (pinned.length > 0) add('outline', 'pinned run');
-  if (clientPages.includes(2)) add('page-start', 'end of a page of rows');
+  if (clientPages.includes(2)) add('page-start', 'next LIST starts');
 
   // Each pending request is an outline, so the item would flicker while the list runs.
   const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);
   if (isPending || pages.some(({ asked, keys }) => asked > keys)) {
-    add('asked', 'unfilled part of a request');
+    add('asked', 'asked for, not received');
   }
 
   return marks;

@@ -146,44 +146,26 @@ describe('a run', () => {
   const ANY = { resourceVersion: '0', toEnd: false };
 
   it.each<[string, IsCached, Partial<ListRequest>, string, number]>([
-    ['a busy resource', BUSY, {}, '0 keys, worked out from replies', 0],
-    ['a quiet resource', QUIET, {}, '80 keys, worked out from replies', 0],
-    ['no cache', NO_CACHE, {}, '100 keys, worked out from replies', 0],
-    ['a snapshot that is dropped', (_, n) => n < 3, {}, '40 keys, worked out from replies', 0],
-    [
-      'one page from etcd among others',
-      (_, n) => n !== 1,
-      {},
-      '20 keys, worked out from replies',
-      0,
-    ],
-    ['two pages', QUIET, { limit: 60n }, '40 keys, worked out from probe', 1],
-    ['two pages with a selector', BUSY, { ...APP, limit: 6n }, '0 keys, worked out from probe', 0],
-    ['one page with a selector', OLD_ETCD, APP, '100 keys, worked out from probe', 1],
-    [
-      'a last page',
-      QUIET,
-      { continueToken: tokenAt('p89\0') },
-      '10 keys, worked out from probe',
-      1,
-    ],
+    ['a busy resource', BUSY, {}, '0 keys, inferred from replies', 0],
+    ['a quiet resource', QUIET, {}, '80 keys, inferred from replies', 0],
+    ['no cache', NO_CACHE, {}, '100 keys, inferred from replies', 0],
+    ['a snapshot that is dropped', (_, n) => n < 3, {}, '40 keys, inferred from replies', 0],
+    ['one page from etcd among others', (_, n) => n !== 1, {}, '20 keys, inferred from replies', 0],
+    ['two pages', QUIET, { limit: 60n }, '40 keys, inferred from probe', 1],
+    ['two pages with a selector', BUSY, { ...APP, limit: 6n }, '0 keys, inferred from probe', 0],
+    ['one page with a selector', OLD_ETCD, APP, '100 keys, inferred from probe', 1],
+    ['a last page', QUIET, { continueToken: tokenAt('p89\0') }, '10 keys, inferred from probe', 1],
     [
       'the token of a 410',
       QUIET,
       { continueToken: tokenAt('p89\0', -1) },
-      '0 keys, worked out from probe',
+      '0 keys, inferred from probe',
       1,
     ],
-    ['one small page', NO_CACHE, { limit: 500n }, '0 keys, with API server defaults', 0],
-    ['version 0', OLD_ETCD, ANY, '0 keys, worked out from probe', 1],
-    [
-      'version 0 without a cache',
-      NO_CACHE,
-      { ...ANY, ...APP },
-      '100 keys, worked out from probe',
-      1,
-    ],
-    ['Events', NO_CACHE, { ...APP, resource: 'events' }, '100 keys, worked out', 0],
+    ['one small page', NO_CACHE, { limit: 500n }, '0 keys, assuming default settings', 0],
+    ['version 0', OLD_ETCD, ANY, '0 keys, inferred from probe', 1],
+    ['version 0 without a cache', NO_CACHE, { ...ANY, ...APP }, '100 keys, inferred from probe', 1],
+    ['Events', NO_CACHE, { ...APP, resource: 'events' }, '100 keys, inferred', 0],
   ])('of %s shows its keys and their basis', async (_, isCached, request, shows, probes) => {
     expect(await (await serve(isCached)).run(request)).toMatchObject({ shows, probes });
   });
@@ -199,7 +181,7 @@ describe('a run', () => {
 
   it('sends no probe for a later page before 1.34, since etcd serves it', async () => {
     const { run } = await serve(QUIET, 'v1.33.4');
-    expect(await run({ limit: 60n })).toMatchObject({ shows: '40 keys, worked out', probes: 0 });
+    expect(await run({ limit: 60n })).toMatchObject({ shows: '40 keys, inferred', probes: 0 });
   });
 
   it('does not deny the cache of 1.30, which leaves each list with a limit to etcd', async () => {
@@ -212,7 +194,7 @@ describe('a run', () => {
 
   it('takes no token of 1.38 for one of etcd', async () => {
     expect(await (await serve(NO_CACHE, 'v1.38.0')).run()).toMatchObject({
-      shows: '0 keys, with API server defaults',
+      shows: '0 keys, assuming default settings',
       servers: Array.from({ length: 5 }),
     });
   });
@@ -220,7 +202,7 @@ describe('a run', () => {
   it('needs no version for a token of the cache', async () => {
     // The cache of 1.38 would scan fewer, but its tokens have no slash.
     expect(await (await serve(BUSY, '')).run()).toMatchObject({
-      shows: '0 keys, worked out from replies',
+      shows: '0 keys, inferred from replies',
       scanned: '300',
     });
   });
@@ -230,7 +212,7 @@ describe('a run', () => {
       if (query.get('labelSelector') === PROBE) throw new ClusterError('too many requests');
       return false;
     });
-    expect((await run(APP)).shows).toBe('0 keys, with API server defaults');
+    expect((await run(APP)).shows).toBe('0 keys, assuming default settings');
   });
 
   it('probes a later page without a selector, which would take more seats', async () => {
@@ -252,8 +234,8 @@ describe('a run', () => {
 
 describe('explain', () => {
   it.each<[string, IsCached, RegExp, number]>([
-    ['a busy resource', BUSY, /worked out\) would read no keys.*A write or a compaction/, 0],
-    ['a quiet resource', QUIET, /worked out\) would read 80 keys.*A write or a compaction/, 0],
+    ['a busy resource', BUSY, /inferred\) would read no keys.*A write or a compaction/, 0],
+    ['a quiet resource', QUIET, /inferred\) would read 80 keys.*A write or a compaction/, 0],
     [
       'no cache',
       NO_CACHE,
@@ -300,7 +282,7 @@ describe('explain', () => {
 
   it('knows that a cache in use serves version 0 too', async () => {
     const { explained } = await serve(BUSY);
-    expect((await explained({ resourceVersion: '0' })).answer).toContain('worked out');
+    expect((await explained({ resourceVersion: '0' })).answer).toContain('inferred');
   });
 
   it('asks for a later page of Secrets, of which it reads only one', async () => {
