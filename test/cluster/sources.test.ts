@@ -25,7 +25,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only etcd measures its pages', /^(?: *(?:request|\d+) {2}|and \d+ more request).*\n/gm],
   [
     'each source has its own cost',
-    /^.*(?:evaluated :| · |this list would take|inferred|extra request).*\n/gm,
+    /^.*(?:evaluated :| · |this list would take|inferred|for these pages|extra request).*\n/gm,
   ],
   [
     "`test/costs` checks what is said of the user's API server",

@@ -97,7 +97,7 @@ async function onCommandLine(etcd: DemoEtcd, asked: ListQuery, follow: boolean):
 const totalLines = (text: string): string[] =>
   text
     .split('\n')
-    .filter((line) => / fetched : | · revision |^fixed pages /.test(line))
+    .filter((line) => / fetched : | · revision |^with a fixed page size /.test(line))
     .map((line) => line.replace(/ · [\d.,]+ m?s · /, ' · '));
 
 describe.each([true, false])('RangeStream: %s', (rangeStream) => {

@@ -143,8 +143,7 @@ function decodeOrFail(token: string, prefix: string): DecodedToken {
   }
 }
 
-const RELATIVE =
-  "relative to the list's prefix: to see it, add --prefix /registry/RESOURCE/[NAMESPACE/]";
+const RELATIVE = "unknown without the list's prefix: add --prefix /registry/RESOURCE/[NAMESPACE/]";
 const NOT_UTF8 = 'the start key contains U+FFFD: the original key was probably not UTF-8';
 
 function tokenDocument(token: string, prefix: string | undefined): TokenDocument {
@@ -171,7 +170,7 @@ const tokenText = (document: TokenDocument): string =>
 
 function revisionText(revision: bigint): string {
   if (revision < 0n) return `${revision} (the latest revision, so pages may be inconsistent)`;
-  return `${revision} (expires with 410 once etcd compacts it)`;
+  return `${revision} (the token fails with 410 Gone once etcd compacts this revision)`;
 }
 
 function encode(plan: Extract<TokenPlan, { command: 'token encode' }>): string {

@@ -38,7 +38,7 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
   const widest = (least: number, width: (lane: (typeof lanes)[number]) => number): number =>
     Math.max(least, ...lanes.map(width));
   const arrowWidth = widest(MIN_ARROW_WIDTH, ({ keys, detail }) =>
-    Math.max(textWidth(keys) + ' ── '.length + '─>'.length, textWidth(detail)),
+    Math.max(textWidth(keys) + ' ── '.length + '─>'.length, textWidth(detail) + 1),
   );
   const gotWidth = widest(0, ({ rows, got }) => Math.max(...[rows, ...got].map(textWidth)));
   const room = columns - START.length - arrowWidth - gotWidth - 2;
@@ -55,7 +55,9 @@ export function drawPlan(plan: CostPlan, options: DrawOptions): string[] | undef
     const work = wrapText(does, '', '', serverWidth - 1);
     const arrived = packed(got, columns - gotStart);
     const below = Array.from({ length: Math.max(1, work.length, arrived.length) }, (_, i) => {
-      const left = ' '.repeat(START.length) + centered(i === 0 ? detail : '', arrowWidth, ' ');
+      // The space keeps a long detail from reading as one sentence with the next column.
+      const left =
+        ' '.repeat(START.length) + centered(i === 0 ? `${detail} ` : '', arrowWidth, ' ');
       const padding = ' '.repeat(serverWidth - textWidth(work[i] ?? ''));
       return `${left} ${work[i] ?? ''}${padding} ${arrived[i] ?? ''}`.trimEnd();
     });

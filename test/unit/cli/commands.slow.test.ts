@@ -351,10 +351,12 @@ describe('messages', () => {
   it('prints the revision of a token once, without thousands separators', async () => {
     const small = await run(['token', 'encode', '--rv', '5', '--start', 'a']);
     const decoded = await run(['token', 'decode', small.printed.trim()]);
-    expect(decoded.printed).toContain('revision   5 (expires with 410 once etcd compacts it)');
+    expect(decoded.printed).toContain(
+      'revision   5 (the token fails with 410 Gone once etcd compacts this revision)',
+    );
     const large = await run(['token', 'encode', '--rv', '26320', '--start', 'a']);
     const grouped = await run(['token', 'decode', large.printed.trim()]);
-    expect(grouped.printed).toContain('revision   26320 (expires with 410');
+    expect(grouped.printed).toContain('revision   26320 (the token fails with 410');
   });
 
   it('uses the singular for one object', async () => {

@@ -79,7 +79,7 @@ describe('--context', () => {
     );
     expect(code).toBe(0);
     expect(said).toContain('not be inferred: this context goes through kubectl');
-    expect(said).not.toMatch(/failed|of our own/);
+    expect(said).not.toMatch(/failed|extra request/);
   });
 
   it('names the flags that it ignores', async () => {

@@ -89,7 +89,7 @@ describe('a paste with figures', () => {
     const printed = await explain(text);
     expect(printed.slice(0, start.length)).toBe(start);
     expect(printed).toContain(verdict);
-    expect(printed).not.toMatch(/takes no part|figures are unknown|undefined|NaN/);
+    expect(printed).not.toMatch(/takes no part|number of objects is unknown|undefined|NaN/);
     // The hover and the panel show these paragraphs.
     expect(printed.startsWith(paragraphs(text))).toBe(true);
     const [json] = JSON.parse((await run(text, '-o', 'json')).stdout) as { answer: string }[];

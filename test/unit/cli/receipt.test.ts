@@ -277,7 +277,7 @@ describe('the text receipt', () => {
       reporter.request({ ...request, operation: 'get', endKey: undefined }, 'done');
       totals.add({ ...total, requests: 1, naiveRequests: 1 });
     });
-    expect(notes.join('\n')).not.toContain('fixed pages');
+    expect(notes.join('\n')).not.toContain('fixed page');
     expect(notes).toHaveLength(3);
   });
 

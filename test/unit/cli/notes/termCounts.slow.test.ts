@@ -77,10 +77,10 @@ describe.each([
     expect(await explain(source, 'pods', '-nshop', '-lteam=teal,role=batch,track!=canary')).toEqual(
       [
         'note: This selector matches none of 16 Pods in shop.',
-        '  WITHOUT         MATCH   THEY HAVE',
-        '  team=teal          13   amber (5), <none> (4), "" (3), 1 more',
-        '  role=batch          2   edge (2)',
-        '  track!=canary       1   canary (1)',
+        '  IF YOU DROP     MATCHES   THEIR VALUES',
+        '  team=teal            13   amber (5), <none> (4), "" (3), 1 more',
+        '  role=batch            2   edge (2)',
+        '  track!=canary         1   canary (1)',
       ],
     );
   });
@@ -126,9 +126,9 @@ it('keeps a suggestion above the table, and prints it alone for one term', async
   expect(await explain(source, 'pods', '-nshop', '-lteam=ambre')).toEqual([suggestion]);
   expect(await explain(source, 'pods', '-nshop', '-lteam=ambre,track')).toEqual([
     suggestion,
-    '  WITHOUT      MATCH   THEY HAVE',
-    '  team=ambre       1   teal (1)',
-    '  track            0',
+    '  IF YOU DROP   MATCHES   THEIR VALUES',
+    '  team=ambre          1   teal (1)',
+    '  track               0',
   ]);
 });
 

@@ -197,11 +197,11 @@ continue: eyJ2
     ] as const) {
       const { all, text } = collected();
       all.done(done({ total: { ...big, ...over } }));
-      expect(text()).not.toContain('fixed pages');
+      expect(text()).not.toContain('fixed page');
     }
     const { all, text } = collected();
     all.done(done({ total, requests: [{ n: 1, bytes: 9, endKey: null } as never] }));
-    expect(text()).not.toContain('fixed pages');
+    expect(text()).not.toContain('fixed page');
   });
 
   it('omits an empty namespace column, and escapes control characters', () => {

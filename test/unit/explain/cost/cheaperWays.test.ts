@@ -86,7 +86,7 @@ describe('cheaper ways', () => {
       ...IN_SHOP,
     });
     expect(ways.filter(({ name }) => name === 'oneNamespace')).toMatchObject([
-      { namespace: 'shop', saves: 'reading the objects of other namespaces' },
+      { namespace: 'shop', saves: 'the server from reading the objects of other namespaces' },
     ]);
     expect(ways[0]?.cost.etcd.keys).toBeUndefined();
   });

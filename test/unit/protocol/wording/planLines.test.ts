@@ -43,18 +43,26 @@ const eitherOr: CostPlan = {
 
 it('draws a lane for the server and one for our run', () => {
   expect(drawPlan(onEtcd, { columns: 80 })).toEqual([
-    'etcd ───────── 0 keys ────────> Your API server 1.34 ────────> 100 Pods',
-    '      assuming default settings  would scan 20,000 cached objects',
-    'etcd ━━━━━━ 12,700 keys ━━━━━━> This run ────────────────────> 100 Pods',
-    '        7 requests · 34.8 MB    direct read, without a cache   566 ms',
+    'etcd ───────── 0 keys ────────> Your API server 1.34 ───────────> 100 Pods',
+    '     assuming default settings  would scan 20,000 cached objects',
+    'etcd ━━━━━━ 12,700 keys ━━━━━━> This run ───────────────────────> 100 Pods',
+    '        7 requests · 34.8 MB    direct read, without a cache      566 ms',
   ]);
 });
 
 it('dashes an either-or, and wraps what arrived to fit', () => {
   expect(drawPlan(eitherOr, { columns: 80 })).toEqual([
-    'etcd ╌╌╌╌ 0 or ~3,890 keys ╌╌╌> Your API server 1.34 ────────> 420 Pods',
-    '               unknown          scans 20,000 or 3,035          14 pages · 1.5 MB',
-    '                                                               601 ms',
+    'etcd ╌╌╌╌ 0 or ~3,890 keys ╌╌╌> Your API server 1.34 ───────────────> 420 Pods',
+    '       depends on the server    scans 20,000 or 3,035 cached objects  14 pages',
+    '                                                                      1.5 MB',
+    '                                                                      601 ms',
+  ]);
+});
+
+it('wraps what the server does in a narrow terminal', () => {
+  expect(drawPlan(onEtcd, { columns: 72 })?.slice(1, 3)).toEqual([
+    '     assuming default settings  would scan 20,000 cached',
+    '                                objects',
   ]);
 });
 
