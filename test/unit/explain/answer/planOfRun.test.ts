@@ -85,7 +85,7 @@ describe('one page on a context', () => {
 
   it('gives both figures if the server hides its version', () => {
     const [yours] = laneLabels(onContext({}));
-    expect(yours).toMatchObject({ keys: '0 or 155 keys', basis: 'unknown' });
+    expect(yours).toMatchObject({ keys: '0 or 155 keys', basis: 'depends on the server' });
   });
 
   it.each(['pods', 'secrets'])('gives both figures for an exact revision of %s', (resource) => {
