@@ -142,7 +142,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await panel.button('Next page').click();
       await footerSays(panel, 'stopped');
       expect(await panel.lanes()).toEqual([
-        'keys unknown → Your API server the list did not end → 200 Pods stopped',
+        'keys unknown → Your API server the list stopped early → 200 Pods stopped',
       ]);
     });
 
