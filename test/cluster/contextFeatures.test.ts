@@ -87,7 +87,7 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     expect(events.map(({ kind }) => kind)).not.toContain('request');
   });
 
-  it('gives counters and worked-out pages that equal the receipt of the same list on etcd', async () => {
+  it('gives counters and inferred pages that equal the receipt of the same list on etcd', async () => {
     const events = { resource: 'events', limit: '1', fieldSelector: 'metadata.name!=web.1' };
     const { total: direct, events: receipt } = await run(etcd, events);
     if (direct.servedBy === 'apiServer') throw new Error('etcd gives a receipt');

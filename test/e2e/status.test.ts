@@ -175,7 +175,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       await panel.run();
       proxy.pointAt(old.endpoint);
       proxy.cut();
-      await code.statusBarItem(/^etcd new · no RangeStream$/).waitFor();
+      await code.statusBarItem(/^etcd new · RangeStream not in use$/).waitFor();
       await treeRow(code, /^new/).filter({ hasText: 'etcd 3.4.' }).waitFor();
       expect(await statusTooltip(code, /^etcd new ·/, /Another etcd/)).toContainEqual(
         expect.stringMatching(
@@ -191,7 +191,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const code = workbench();
       const panel = await ListPanel.find(code);
       await connectByPalette(code, /^old/);
-      await code.statusBarItem(/^etcd old · no RangeStream$/).waitFor();
+      await code.statusBarItem(/^etcd old · RangeStream not in use$/).waitFor();
       await panel.connectedTo('old');
       expect(await statusTooltip(code, /^etcd old ·/, /one reply\./)).toContain(
         'RangeStream is not supported (it needs etcd 3.7): a list without a limit arrives as one reply.',

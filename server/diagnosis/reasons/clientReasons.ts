@@ -13,7 +13,7 @@ export const CLIENT_REASONS: readonly Reason[] = [
     minCount: 2,
     quote:
       /continue (?:parameter|token) (?:is |was |has )?(?:too old|expired)|expired continue token/i,
-    title: () => 'the paged list outlasts compaction',
+    title: () => 'the continue token expired before the list finished',
     meaning:
       'After 410 Gone, the client starts again, or lists without pages. A token in the error can also continue at the latest revision, but the list is then inconsistent.',
     advice: 'Use larger pages, and fetch all of them before working on the objects.',

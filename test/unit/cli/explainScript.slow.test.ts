@@ -408,7 +408,7 @@ it('says that a watch from a resourceVersion may get 410, and one from now does 
   const answer = async (options: string): Promise<string> =>
     (await runCommand(['explain', '-o', 'json', `/api/v1/pods?watch=1&${options}`])).stdout;
   expect(await answer('resourceVersion=1196')).toMatch(
-    /or 410 Gone .* last write, so watch from a list's/,
+    /or 410 Gone .* Start the watch from a list's resourceVersion/,
   );
   expect(await answer('sendInitialEvents=false&resourceVersionMatch=NotOlderThan')).toContain(
     'only later changes',

@@ -63,7 +63,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await footerSays(panel, '100 rows');
     const withRows = await topOf(panel, '.grid-tools');
     steps[1]!();
-    await panel.says('with API server defaults');
+    await panel.says('assuming default settings');
     return [withRows - atStart, (await topOf(panel, '.grid-tools')) - withRows];
   }
 
@@ -116,8 +116,8 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     await panel.page.locator('.chart .page-start').waitFor({ state: 'attached' });
     expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
       '1,450 checked (250 leftover keys fetched again for later pages)',
-      'end of a page of rows',
-      'unfilled part of a request',
+      'next LIST starts',
+      'asked for, not received',
     ]);
     await takePictures(panel, 'legend');
   });

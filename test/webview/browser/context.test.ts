@@ -46,7 +46,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await open(withContext(served.forbidden), { width: 1400, height: 620 });
       await allPages(panel);
       expect(await panel.lanes()).toEqual([
-        '0 keys with API server defaults → Your API server 1.34 scans 4,806 in cache → 300 Pods 3 pages · 690.0 kB · 144 ms',
+        '0 keys assuming default settings → Your API server 1.34 scans 4,806 cached objects → 300 Pods 3 pages · 690.0 kB · 144 ms',
       ]);
       expect(await textOf('.plan-note')).toBe(
         "Your API server scans its cache again for each page, so an object can count more than once. The API server's own counters are unknown: this user may not read /metrics.",
@@ -66,7 +66,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       );
     });
 
-    it('draws the worked-out pages and keys, marked as such, and names our own reads', async () => {
+    it('draws the inferred pages and keys, marked as such, and names our own reads', async () => {
       await open(withContext({}), { width: 1400, height: 620 });
       await firstPage(panel);
       await expect
@@ -84,7 +84,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       if (process.env['PICTURES'] === '1') await takePictures(panel, 'context-worked-out');
       await panel.page.locator('.chart-box .bar').last().click();
       expect(await textOf('.trips .row.selected')).toMatch(/^1\s+100\s+100\s+230.0 kB/);
-      expect(await textOf('.trips-box .hint')).toContain('2 one-row requests of our own (2.0 kB)');
+      expect(await textOf('.trips-box .hint')).toContain('2 extra requests (2.0 kB)');
     });
 
     it('says how many objects a search had to fetch', async () => {
@@ -113,7 +113,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       if (process.env['PICTURES'] === '1') await takePictures(panel, 'context-served-by');
     });
 
-    it('shows rows and starts a watch while the pages are still being worked out', async () => {
+    it('shows rows and starts a watch while the pages are still being inferred', async () => {
       await open(withContext({ continue: '' }));
       panel.host.openEnded.add('etcdCost');
       panel.host.handlers.etcdCost = () => new Promise(() => undefined);

@@ -1,4 +1,4 @@
-/** The cost plan of a run: what the run has measured, and the lanes that the language server worked out. */
+/** The cost plan of a run: what the run has measured, and the lanes that the language server inferred. */
 import { cellText } from '#common/text/escape';
 import { isEveryKind, isKeyPrefix } from '#common/text/keyPrefix';
 import { findOwnFilter } from '#common/text/listFilters';
@@ -51,7 +51,7 @@ export function planOfRun(run: Run): CostPlan {
   };
 }
 
-/** The worked-out part of a plan. A run from the history does not know how many pages it had. */
+/** The inferred part of a plan. A run from the history does not know how many pages it had. */
 function lanesOf({ yours, got }: CostPlan, measured: CostPlan): Pick<CostPlan, 'yours' | 'got'> {
   const { pages } = got;
   return {

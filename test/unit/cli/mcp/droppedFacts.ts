@@ -26,7 +26,7 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: "It is about columns of audit's table. The tool reads only files.",
   },
   {
-    text: / to the API server · | fetched : | keys evaluated · |^fixed pages of /,
+    text: / to the API server · | fetched : |^This tool sent |^with a fixed page size of /,
     from: ['MCP'],
     why: 'The receipt in words. The field receipt has its figures.',
   },
@@ -46,7 +46,7 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: 'The tool has no such flag. The doubt stays: the assumed version, the unknown figures, the unchecked selectors.',
   },
   {
-    text: /^no \S+ found \(--verbose counts each term\)$/,
+    text: /^no \S+ found \(add --verbose to test each term of the selector\)$/,
     from: ['MCP'],
     why: 'The tool has no such flag. Its own message says that nothing was found.',
   },

@@ -334,7 +334,7 @@ it("does not put an error of the API server's own watch cache down to a client",
   const lines = times(12, (i) => `W0506 10:00:${10 + i}.000000       1 reflector.go:561] ${error}`);
   const { findings } = await audit(lines);
   expect(findings).toMatchObject([
-    { title: 'The paged list outlasts compaction', program: 'kube-apiserver' },
+    { title: 'The continue token expired before the list finished', program: 'kube-apiserver' },
   ]);
   expect(findings[0]?.nextStep).toContain("check the API server's CPU");
 });

@@ -76,7 +76,7 @@ describe("the API server's counters", () => {
   });
 });
 
-describe('worked-out pages', () => {
+describe('inferred pages', () => {
   const first = workedOut(3003, 1200, [100, 200, 400, 800]);
   const second = workedOut(1803, 150, [100, 200], 1);
   const refused: WorkedOut = { why: 'failed', message: 'pods "web-1" is private', ownRequests: [] };
@@ -89,7 +89,7 @@ describe('worked-out pages', () => {
 
   it('are marked as such, and show no matches', () => {
     const chart = chartContent(costing(first));
-    expect(chart?.line).toBe('100 → 200 → 400 → 800 keys per request (worked out)');
+    expect(chart?.line).toBe('100 → 200 → 400 → 800 keys per request (inferred)');
     expect(chart?.drawing.hasMatches).toBe(false);
     expect(chart?.drawing.pages.map(({ unused }) => unused)).toEqual([0, 0, 0, 300]);
   });
@@ -110,7 +110,7 @@ describe('worked-out pages', () => {
 
   it('get room before they arrive, unless the list cannot have bars', () => {
     const run = ran({});
-    expect(chartContent(run)?.summary).toContain('not yet worked out');
+    expect(chartContent(run)?.summary).toContain('not yet inferred');
     expect(chartContent({ ...run, follow: true })).toBeUndefined();
     expect(chartContent({ ...run, query: { ...query, named: true } })).toBeUndefined();
     const unfiltered = { ...run, query: emptyQuery };
@@ -128,9 +128,7 @@ describe('worked-out pages', () => {
       refetched: 300,
       steps: [100, 200, 400, 500, 100, 50],
     });
-    expect(runDetails(run).at(-1)?.[1]).toBe(
-      'Not counted: 3 one-row requests of our own (3.0 kB).',
-    );
+    expect(runDetails(run).at(-1)?.[1]).toBe('Not in these totals: 3 extra requests (3.0 kB).');
   });
 
   it('are not drawn if one page lacks them', () => {
@@ -149,7 +147,7 @@ describe('worked-out pages', () => {
     const { run, pinned } = reduce(before, { type: 'etcdCost', listId: 'a', etcdCost });
     expect([run?.etcdCost, pinned?.pages.length]).toEqual([undefined, 4]);
     expect(cautions(pinned!, figuresOf({ ...next, served: false }))).toContain(
-      "The pinned run's bars are worked out, not measured.",
+      "The pinned run's bars are inferred, not measured.",
     );
   });
 
