@@ -446,6 +446,15 @@ it('audit says what sets the failed requests apart from the others', async () =>
   });
 });
 
+it('audit has the further sentences of a finding in facts', async () => {
+  const changes = { verb: 'patch', requestURI: '/api/v1/namespaces/shop/configmaps/leader' };
+  const log = Array.from({ length: 1200 }, (_, i) =>
+    JSON.stringify(sent('tuner', i / 20, changes)),
+  );
+  const report = jsonOf(await run(['audit', '-', '-o', 'json'], log.join('\n')));
+  expectShape(report, { findings: [{ facts: ['string'] }] });
+});
+
 describe('a reason that the server states', () => {
   const message = 'etcdserver: no leader';
 

@@ -146,6 +146,21 @@ it('usage RESOURCE names the largest field, and counts owners and deletions', as
   expect(report).toMatchObject({ resources: [{ contents }] });
 });
 
+it('usage RESOURCE names the one object that has the largest field', async () => {
+  const annotations = { 'example.com/dump': 'x'.repeat(200_000) };
+  const maps = Array.from({ length: 30 }, (_, i) =>
+    object('v1 ConfigMap', `part-${i}`, undefined, i === 7 ? { annotations } : {}),
+  );
+  const { kubeconfig } = await startFakeCluster(maps);
+  const report = jsonOf(await cli.run(['usage', 'cm', '-ojson', `--kubeconfig=${kubeconfig}`]));
+  const field = expect.stringContaining('metadata.annotations') as unknown;
+  expect(report).toHaveProperty(
+    'resources.0.contents.largestField.mostlyIn',
+    '/registry/configmaps/shop/part-7',
+  );
+  expect(report).toHaveProperty('largestObjects.0.largestField.field', field);
+});
+
 it('usage events names the object that most Events are about', async () => {
   const involvedObject = { kind: 'Pod', namespace: 'shop', name: 'web' };
   const events = Array.from({ length: 30 }, (_, i) => ({

@@ -1,12 +1,12 @@
-/** What `get /registry/` on a context prints, and how it says that kinds are missing. */
-import { expect, it } from 'vitest';
+/** What `get /registry/` and `usage -n` print on a context, and how they say that kinds are missing. */
+import { describe, expect, it } from 'vitest';
 import { GAP_REASONS } from '#protocol/queries/kindsSearched';
 import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
 import { object } from '#test/objects/kubeObjects';
 import { cli } from '#test/processes/cli';
-import { exitCodes } from './contract';
+import { exitCodes, usageOfNamespace } from './contract';
 import { expectShape, words } from './shape';
-import { recordsOf } from './support';
+import { jsonOf, recordsOf } from './support';
 
 const labels = { app: 'web' };
 const objects = [
@@ -98,4 +98,59 @@ it('has the kinds that it did not try as a gap, and exits with 1, if the server 
 it('keeps the reasons for a gap', () => {
   const released = words('forbidden noAnswer failed throughKubectl wholeSecrets limit notTried');
   expect(GAP_REASONS).toEqual(expect.arrayContaining([...released]));
+});
+
+describe('usage -n', () => {
+  const finishedPods = Array.from({ length: 120 }, (_, i) => ({
+    ...object('v1 Pod', `import-${i}`, {}),
+    status: { phase: 'Succeeded' },
+  }));
+
+  async function usage(override?: Override) {
+    const { kubeconfig, lists } = await startKindsCluster([...objects, ...finishedPods], override);
+    const result = await cli.run([...words('usage -n shop -ojson'), `--kubeconfig=${kubeconfig}`]);
+    return { ...result, lists };
+  }
+
+  it('measures every kind, but reads only the metadata of Secrets', async () => {
+    const result = await usage();
+    const report = jsonOf(result);
+    expectShape(report, usageOfNamespace);
+    expect(report).toMatchObject({
+      exact: false,
+      total: { objects: 123, unsizedObjects: 1 },
+      kinds: { gaps: [] },
+    });
+
+    const secrets = expect.objectContaining({
+      resource: 'secrets',
+      objects: 1,
+      bytes: null,
+    }) as unknown;
+    expect(report).toHaveProperty('resources', expect.arrayContaining([secrets]));
+    expect(result.lists.filter(({ name }) => name === 'secrets')).toMatchObject([
+      { isWhole: false },
+    ]);
+  });
+
+  it('has the cause finished, and counts the finished Pods without an owner', async () => {
+    expect(jsonOf(await usage())).toMatchObject({
+      verdict: { cause: 'finished' },
+      families: [{ resource: 'pods', finished: 120, withoutOwner: 120 }],
+    });
+  });
+
+  it.each([
+    [exitCodes.done, 403, 'Forbidden', 'forbidden'],
+    [exitCodes.failed, 400, 'BadRequest', 'failed'],
+  ])('exits with %i, and has a gap, if a kind gets %i', async (wanted, status, reason, why) => {
+    const { code, stdout } = await usage(({ pathname }) =>
+      pathname.endsWith('/configmaps') ? refusal(status, reason) : undefined,
+    );
+    expect(code).toBe(wanted);
+    expect(JSON.parse(stdout)).toMatchObject({
+      total: { objects: 122 },
+      kinds: { gaps: [{ kinds: ['configmaps'], why }] },
+    });
+  });
 });

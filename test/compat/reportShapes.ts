@@ -181,6 +181,24 @@ export const usageOfServedResource: Shape = {
   families: [{ name: 'string', ...each('number', 'objects bytes newestAgeMs') }],
 };
 
+/** `usage -n NAMESPACE` on a context. The sizes of Secrets are null. */
+export const usageOfNamespace: Shape = {
+  exact: 'boolean',
+  sizesOf: 'string',
+  kinds: { ...each('number', 'searched clusterScoped'), ...each('array', 'computed gaps') },
+  total: { ...sizes, unsizedObjects: 'number' },
+  resources: [{ resource: 'string', objects: 'number', bytes: 'number|null' }],
+  largestObjects: [{ ...storedObject, bytes: 'number', largestField: 'object|null' }],
+  families: [
+    {
+      ...each('number', 'objects withoutOwner finished'),
+      bytes: 'number|null',
+      writer: 'string|null',
+      largestField: 'object|null',
+    },
+  ],
+};
+
 const auditFigures = {
   ...each('number', 'requests writes throttled refused unfinished load etcdReads'),
   ...each('number|null', 'seconds scanned etcdKeys etcdBytes sentBytes'),
