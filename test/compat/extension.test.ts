@@ -397,8 +397,16 @@ describe('data stored by a released version', () => {
     expect(choices.all()).toEqual(storage.globalState['etcdList.columns']);
   });
 
-  it.each([{}, { isNamespaceAutomatic: true }])('reads a choice of columns with %j', (added) => {
-    const choices = { pods: { shown: ['name'], widths: [], ...added } };
+  it.each([{}, { isNamespaceAutomatic: true }, { labels: ['app'] }])(
+    'reads a choice of columns with %j',
+    (added) => {
+      const choices = { pods: { shown: ['name'], widths: [], ...added } };
+      expect(new ColumnChoices(remembered({ 'etcdList.columns': choices })).all()).toEqual(choices);
+    },
+  );
+
+  it('reads a choice of label columns that leaves the other columns automatic', () => {
+    const choices = { pods: { labels: ['app', 'example.com/tier'], widths: [] } };
     expect(new ColumnChoices(remembered({ 'etcdList.columns': choices })).all()).toEqual(choices);
   });
 

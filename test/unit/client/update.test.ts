@@ -6,19 +6,22 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { Secrets } from '#client/connections/secrets';
+import { ColumnChoices } from '#client/panel/columnChoices';
 import { History } from '#client/panel/history';
 import { readLastQuery } from '#client/panel/lastQuery';
 import { listOfEntry } from '#protocol/queries/panelList';
+import { allColumns } from '#protocol/rows/columns';
 import { defaultSettings } from '#protocol/settings';
 import { planText } from '#test/planText';
 import type { PanelState } from '../../../webview/panel/panelState';
 import { figureTexts } from '../../../webview/panel/run/pinnedRun';
 import { pastRun } from '../../../webview/panel/run/run';
-import { readSaved, savedState } from '../../../webview/panel/savedState';
+import { readSaved, savedState, withKeptPin } from '../../../webview/panel/savedState';
 import { initialState } from '../../../webview/panel/state';
 import panelStates from '../../compat/samples/panelStates.json';
 import stored from '../../compat/samples/storage-1.8.0.json';
 import storedBy190 from '../../compat/samples/storage-1.9.0.json';
+import storedBy1100 from '../../compat/samples/storage-1.10.0.json';
 import { FakeMemory } from './support';
 
 const { workspaceState } = stored;
@@ -114,13 +117,23 @@ describe.each(MOMENTS)('what 1.8.0 stored, after %s', (_, isReloaded) => {
   });
 });
 
-describe.each(MOMENTS)('what 1.9.0 stored, after %s', (_, isReloaded) => {
-  const saved = storedBy190.workspaceState;
+/** The same three lists, as each release stored and timed them. */
+const SAME_LISTS = [
+  { version: '1.9.0', storage: storedBy190, pinnedMs: 65 },
+  { version: '1.10.0', storage: storedBy1100, pinnedMs: 52 },
+] as const;
+
+describe.each(
+  SAME_LISTS.flatMap((sample) =>
+    MOMENTS.map(([moment, isReloaded]) => ({ ...sample, moment, isReloaded })),
+  ),
+)('what $version stored, after $moment', ({ version, storage, pinnedMs, isReloaded }) => {
+  const saved = storage.workspaceState;
   const source = { kind: 'etcd', id: saved['etcdList.lastSource'].id } as const;
   const connection = { name: source.id, endpoints: [source.id], user: 'reader' };
   const memory = remembered(saved);
-  if (isReloaded) startWindow(memory, storedBy190, connection);
-  const connections = startWindow(memory, storedBy190, connection);
+  if (isReloaded) startWindow(memory, storage, connection);
+  const connections = startWindow(memory, storage, connection);
   const lastPlan = '8 keys · 2 streams · 1.3 kB · measured → 8 Pods · 2 pages · 39 ms';
 
   it('has the connection with its password', async () => {
@@ -137,17 +150,36 @@ describe.each(MOMENTS)('what 1.9.0 stored, after %s', (_, isReloaded) => {
     expect(entries.map((entry) => listOfEntry(entry).extent)).toEqual([2, 'all', 2]);
     expect(entries.map((entry) => planText(pastRun(entry)))).toEqual([
       lastPlan,
-      '16 keys · 4 requests · 2.6 kB · measured → 4 Pods · 2 pages · 65 ms',
+      `16 keys · 4 requests · 2.6 kB · measured → 4 Pods · 2 pages · ${pinnedMs} ms`,
       'keys unknown → 4 Pods · 2 pages · 1.3 kB · 26 ms',
     ]);
   });
 
   it("has the panel's last run with its filter and sort, and the pinned run", () => {
-    const before = panelStates['1.9.0'];
+    const before = panelStates[version];
     const state = openPanel(before, isReloaded);
 
     expect(planText(state.run!)).toBe(lastPlan);
     expect(state.view).toEqual(before.run.entry.view);
+    expect(figureTexts(state.pinned!)).toEqual(['4 requests', '16 keys', '2.6 kB']);
+  });
+});
+
+describe('what 1.10.0 stored outside the panel', () => {
+  it('has the chosen columns and their widths', () => {
+    const { globalState } = storedBy1100;
+    const choices = new ColumnChoices(remembered(globalState)).all();
+    expect(choices).toEqual(globalState['etcdList.columns']);
+
+    const columns = allColumns({ resource: 'pods', headers: ['READY'] });
+    const titles = choices['pods']?.shown?.map(
+      (id) => columns.find((each) => each.id === id)?.title,
+    );
+    expect(titles).toEqual(['NAME', 'READY', 'SIZE', 'LABELS', 'REVISION']);
+  });
+
+  it('has the pin for a panel that was closed', () => {
+    const state = withKeptPin(initialState(), storedBy1100.workspaceState['etcdList.pin']);
     expect(figureTexts(state.pinned!)).toEqual(['4 requests', '16 keys', '2.6 kB']);
   });
 });
