@@ -5,7 +5,7 @@ import { defineConfig } from 'vitest/config';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { kubernetesRelease, newestRelease } from './test/cluster/programs.mjs';
 import { cacheDir } from './test/programs/etcd/binaries.mjs';
-import { v8Flags } from './test/support/runner/v8Flags.mjs';
+import { sharedHeapFlags, v8Flags } from './test/support/runner/v8Flags.mjs';
 
 type Options = TestProjectInlineConfiguration['test'];
 
@@ -15,6 +15,8 @@ const noKubeconfig = { KUBECONFIG: join(import.meta.dirname, 'no-kubeconfig'), K
 /** Printed commands are quoted alike, whatever the developer's shell is. */
 const env = { ...noKubeconfig, ETCD_LIST_SHELL: 'sh' };
 
+const propertySeed = 'test/support/propertySeed.ts';
+
 /** Tests whose files share a process: each of them undoes what it changes. */
 const project = (name: string, include: string[], seconds: number, options?: Options) => ({
   test: {
@@ -23,7 +25,7 @@ const project = (name: string, include: string[], seconds: number, options?: Opt
     isolate: false,
     execArgv: v8Flags,
     env,
-    setupFiles: 'test/support/propertySeed.ts',
+    setupFiles: [propertySeed],
     testTimeout: seconds * 1000,
     hookTimeout: seconds * 1000,
     // The default of one second is too short on a busy machine.
@@ -62,8 +64,17 @@ const largeMocking = mocking.filter(
   (file) => file.endsWith('.slow.test.ts') || large.includes(file),
 );
 
-/** A mocked module stays mocked as long as its process lives. */
+/** Each file gets a process of its own, which its mocks cannot outlive. */
 const isolated: Options = { isolate: true };
+
+/** For quick files with mocks, where a new process would cost more than the tests. */
+const reloaded: Options = { setupFiles: [propertySeed, 'test/support/freshModules.ts'] };
+
+/** Tests that spend their time in our source, in a process that lives long. */
+const tuned: Options = {
+  execArgv: [...v8Flags, ...sharedHeapFlags],
+  setupFiles: [propertySeed, 'test/support/fastExports.ts'],
+};
 
 const build = 'test/support/runner/build.mjs';
 const sharedEtcd = 'test/support/etcd/sharedEtcd.ts';
@@ -103,14 +114,15 @@ export default defineConfig({
     fsModuleCachePath: moduleCache,
     projects: [
       project('unit', ['test/unit/**/*.test.ts', sampledSweeps], 60, {
+        ...tuned,
         exclude: [...mocking, linux, ...leftOut],
       }),
-      project('mocked', mocking, 60, { ...isolated, exclude: leftOut }),
+      project('mocked', mocking, 60, { ...reloaded, exclude: leftOut }),
       project('linux', [linux], 60, isolated),
       project('large', large, 160, { exclude: mocking }),
       project('large-mocked', largeMocking, 160, isolated),
       project('page', ['test/webview/pure/**/*.test.ts'], 60),
-      project('vectors', ['test/vectors/**/*.test.ts'], 160, { exclude: leftOut }),
+      project('vectors', ['test/vectors/**/*.test.ts'], 160, { ...tuned, exclude: leftOut }),
       project('smoke', ['test/smoke/**/*.test.ts'], 60, programs),
       project('compat', ['test/compat/**/*.test.ts'], 60, { ...programs, ...isolated }),
       project('install', ['test/install/install.test.ts'], 300),

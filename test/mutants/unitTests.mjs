@@ -47,7 +47,7 @@ async function startVitest(conditions, reporter) {
       plugins: [switchesPlugin(conditions)],
       test: {
         ...test,
-        setupFiles: [join(import.meta.dirname, 'switch.mjs'), test.setupFiles],
+        setupFiles: [join(import.meta.dirname, 'switch.mjs'), ...test.setupFiles],
       },
     }));
   const test = { ...config.test, projects, maxWorkers: 1, sequence: { sequencer: ByProject } };

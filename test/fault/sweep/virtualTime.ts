@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import timers, { setImmediate as nextTurn } from 'node:timers/promises';
 import { vi } from 'vitest';
 import { seeded } from '#test/seeded';
+import { vitestWorker } from '#test/vitestWorker';
 
 const START = Date.UTC(2027, 0, 1, 12);
 const FAKED = ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] as const;
@@ -22,6 +23,7 @@ export async function inVirtualTime<T>(
   const restore = fakeTime();
   try {
     const state = { hasEnded: false };
+    const isImporting = followImports();
     const limit = new Promise<undefined>((resolve) => setTimeout(resolve, limitMs, undefined));
     const result = Promise.race([work(), limit]);
     void Promise.allSettled([result]).then(() => (state.hasEnded = true));
@@ -41,21 +43,25 @@ export async function inVirtualTime<T>(
 const hasWork = (): boolean =>
   process.getActiveResourcesInfo().some((name) => /^(?:Immediate|FSReq)|CloseReq$/.test(name));
 
-interface VitestWorker {
-  readonly resolvingModules: ReadonlySet<string>;
-  readonly evaluatedModules: {
-    readonly idToModuleMap: ReadonlyMap<string, { promise?: unknown; evaluated: boolean }>;
-  };
-}
+/**
+ * Returns a function that says whether a module is loading. `vi.dynamicImportSettled` reads the same
+ * state, but waits a millisecond, too long for each timer.
+ */
+function followImports(): () => boolean {
+  const worker = vitestWorker();
+  const modules = worker.evaluatedModules.idToModuleMap;
+  let settledCount = 0;
+  return () => {
+    if (worker.resolvingModules.size > 0) return true;
 
-/** The state that `vi.dynamicImportSettled` reads. That waits a millisecond, too long for each timer. */
-function isImporting(): boolean {
-  const worker = Reflect.get(globalThis, '__vitest_worker__') as VitestWorker;
-  if (worker.resolvingModules.size > 0) return true;
-  for (const { promise, evaluated } of worker.evaluatedModules.idToModuleMap.values()) {
-    if (promise !== undefined && !evaluated) return true;
-  }
-  return false;
+    // A shared process has thousands of modules, so we look at them only if one is new.
+    if (modules.size === settledCount) return false;
+    for (const { promise, evaluated } of modules.values()) {
+      if (promise !== undefined && !evaluated) return true;
+    }
+    settledCount = modules.size;
+    return false;
+  };
 }
 
 /** Also makes random pauses the same in each run. Returns a function that undoes it all. */

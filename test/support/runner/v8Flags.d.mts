@@ -1,1 +1,2 @@
 export const v8Flags: string[];
+export const sharedHeapFlags: string[];
