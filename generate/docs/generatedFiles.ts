@@ -69,6 +69,12 @@ function withParts(name: string, parts: Readonly<Record<string, () => string>>):
   );
 }
 
+/** Removes the layout that Prettier gives to JSON and to tables. */
+function withoutLayout(name: string, text: string): string {
+  if (name.endsWith('.json')) return JSON.stringify(JSON.parse(text));
+  return text.replace(/^\|.*/gm, (row) => row.replace(/ +/g, ' ').replace(/\| (:?)-+/g, '| $1-'));
+}
+
 /** The new text of each file that is out of date, by its path from the root. */
 export async function outdatedFiles(): Promise<Map<string, string>> {
   const generated = [
@@ -77,9 +83,14 @@ export async function outdatedFiles(): Promise<Map<string, string>> {
   ];
   const outdated = new Map<string, string>();
   for (const [name, text] of generated) {
+    const current = read(name).replaceAll('\r\n', '\n');
+
+    // Prettier takes seconds for these files, and `fmt:check` checks their layout.
+    if (withoutLayout(name, text) === withoutLayout(name, current)) continue;
+
     const filepath = join(root, name);
     const formatted = await format(text, { ...(await resolveConfig(filepath)), filepath });
-    if (formatted !== read(name).replaceAll('\r\n', '\n')) outdated.set(name, formatted);
+    if (formatted !== current) outdated.set(name, formatted);
   }
   return outdated;
 }
