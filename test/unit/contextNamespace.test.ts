@@ -11,6 +11,7 @@ import {
 import { runCommand } from '#test/processes/inProcess';
 import { listOnAnySource, useServer, type Client } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
+import { inThisThread } from './support/inThisThread';
 
 const pod = (name: string, app: string) => ({
   metadata: { name, namespace: 'shop', resourceVersion: '5', labels: { app } },
@@ -153,7 +154,7 @@ describe('the command line', () => {
 });
 
 describe('the language server', () => {
-  const server = useServer();
+  const server = useServer(inThisThread);
 
   async function startWith(uri: string, languageId: string, text: string): Promise<Client> {
     vi.stubEnv('KUBECONFIG', kubeconfig);

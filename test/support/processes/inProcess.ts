@@ -14,6 +14,8 @@ import { longDialTimeout } from './longDialTimeout';
 import type { CliResult, RunOptions } from './cli';
 import { programs } from './programs';
 
+const version = productVersion(dirname(programs.cli));
+
 /** Collects everything that is written. */
 class KeptOutput implements Writable {
   text = '';
@@ -59,7 +61,7 @@ export async function runCommand(
       askSecret(question, stdin, (text) => stderr.write(text)),
     readFile: (path: string) => readSmallFile(path, { signal: stop.signal, pipes: true }),
   };
-  const code = await runApp(argv, context, productVersion(dirname(programs.cli)));
+  const code = await runApp(argv, context, version);
   return { code, stdout: stdout.text, stderr: stderr.text };
 }
 

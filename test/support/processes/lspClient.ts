@@ -13,6 +13,7 @@ import {
 } from 'vscode-jsonrpc/node';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { demoStarter } from '#lsp/connections/demoProcess';
+import type { StartThread } from '#lsp/language/worker/documentWorker';
 import { workerStarter } from '#lsp/language/worker/workerThread';
 import type { WithHandle } from '#protocol/messages/handle';
 import type { Failure } from '#protocol/messages/errors';
@@ -174,7 +175,7 @@ export interface TestServer {
 }
 
 /** Language servers that end with the test that started them. */
-export function useServer(): TestServer {
+export function useServer(startWorker?: StartThread): TestServer {
   const undoing: (() => unknown)[] = [];
   afterEach(async () => {
     for (const undo of undoing.splice(0).reverse()) await undo();
@@ -185,7 +186,7 @@ export function useServer(): TestServer {
     return client;
   };
   return {
-    start: (options) => kept(startClient(options)),
+    start: (options) => kept(startClient(options, startWorker)),
     startProcess: (options) => kept(startProcess(options)),
     after: (undo) => undoing.push(undo),
   };

@@ -10,8 +10,10 @@ import { ReadGuard } from '#lsp/lists/readGuard';
 import type { SourceId } from '#protocol/connections/sources';
 import { takeHandle } from '#protocol/messages/handle';
 import type { ListParams, ListQuery } from '#protocol/model';
+import * as unlimited from '#protocol/queries/unlimited';
 import { CONFIRM_READ, type ReadQuestion } from '#protocol/queries/unlimited';
 import { startFakeCluster } from '#test/apiServer/fakeCluster';
+import { lowerLimit } from '#test/lowerLimit';
 import {
   connectTo,
   listOnAnySource,
@@ -24,10 +26,10 @@ import {
 
 const server = useServer();
 
-const TEXT = 'x'.repeat(1_000_000);
+const TEXT = 'x'.repeat(9850);
 const MAPS = { resource: 'configmaps', namespace: 'shop', readMode: 'auto' } as const;
 
-/** 36 MB in all. Each sixth has the label `keep`. */
+/** 360 kB in all, for a limit of 200 kB. Each sixth has the label `keep`. */
 const objects = Array.from({ length: 36 }, (_, i) => ({
   apiVersion: 'v1',
   kind: 'ConfigMap',
@@ -39,7 +41,10 @@ const objects = Array.from({ length: 36 }, (_, i) => ({
   data: { text: TEXT },
 }));
 
+const askBeyond200Kb = (): void => lowerLimit(unlimited, 'MAX_LIGHT_BYTES', 200_000);
+
 async function onEtcd(): Promise<Client> {
+  askBeyond200Kb();
   const etcd = await startDemoEtcd();
   server.after(() => etcd.stop());
   for (const object of objects) {
@@ -52,6 +57,7 @@ async function onEtcd(): Promise<Client> {
 }
 
 async function onContext(): Promise<Client> {
+  askBeyond200Kb();
   vi.stubEnv('KUBECONFIG', (await startFakeCluster(objects)).kubeconfig);
   onTestFinished(() => void vi.unstubAllEnvs());
   const client = await server.start();
@@ -89,7 +95,7 @@ describe.each([
     const client = await connect();
     const declined = await answer(client, false, { limit: '7' }, { follow: true });
     expect(declined.questions).toEqual([
-      'This list has read 21 MB for 21 ConfigMaps so far, with 15 more to come. Read the rest?',
+      'This list has read 210 kB for 21 ConfigMaps so far, with 15 more to come. Read the rest?',
     ]);
     const { run } = declined;
     expect(run).toMatchObject({
@@ -118,7 +124,7 @@ describe.each([
       { follow: true, more: { run } },
     );
     expect(questions).toEqual([
-      'This list has read 21 MB for 21 ConfigMaps since you continued it, with 8 more to come. Read the rest?',
+      'This list has read 210 kB for 21 ConfigMaps since you continued it, with 8 more to come. Read the rest?',
     ]);
   });
 
@@ -130,10 +136,10 @@ describe.each([
       {},
     );
     expect(questions).toEqual([
-      expect.stringMatching(/^This list has read \d\d MB for 0 ConfigMaps so far\. Read/),
+      expect.stringMatching(/^This list has read \d{3} kB for 0 ConfigMaps so far\. Read/),
     ]);
     expect(run).toMatchObject({ failure: { code: 'cancelled' }, resume: null });
-    expect(run.bytes).toBeLessThan(36e6);
+    expect(run.bytes).toBeLessThan(360_000);
   });
 
   it('ends a watch if the user declines the list with which it begins', async () => {
@@ -142,7 +148,7 @@ describe.each([
     const watched = { watchId: 'w', query: query({ ...MAPS, limit: '7' }), revision: '0' };
     expect(await client.request('etcdList/watch', { ...watched, asks: true })).toBeNull();
     expect(questions).toEqual([
-      'This list has read 21 MB for 21 ConfigMaps so far. Read the rest?',
+      'This list has read 210 kB for 21 ConfigMaps so far. Read the rest?',
     ]);
   });
 });
@@ -197,7 +203,7 @@ it('asks in a search of every kind on a context', async () => {
   } as const;
   const { run, questions } = await answer(await onContext(), false, asked, {});
   expect(questions).toEqual([
-    expect.stringMatching(/^This list has read \d\d MB for 0 \w+ so far\. Read the rest/),
+    expect.stringMatching(/^This list has read \d{3} kB for 0 \w+ so far\. Read the rest/),
   ]);
   expect(run.failure?.code).toBe('cancelled');
 });
@@ -221,8 +227,8 @@ it.each([
 });
 
 it.each<[string, Partial<ListQuery>, Partial<ListParams>]>([
-  ['pages below 20 MB', { limit: '6' }, { pages: 3 }],
-  ['pages that pass 20 MB with their last request', { limit: '18' }, { follow: true }],
+  ['pages below the limit', { limit: '6' }, { pages: 3 }],
+  ['pages that pass the limit with their last request', { limit: '18' }, { follow: true }],
   ['a stream', { limit: '', readMode: 'stream' }, { confirmed: true }],
   ['a client that cannot answer', { limit: '7' }, { follow: true, asks: false }],
 ])('does not ask for %s', async (_, asked, how) => {

@@ -8,8 +8,9 @@ import { sourceFlags } from '#lsp/connections/accessFlags';
 import { takeHandle } from '#protocol/messages/handle';
 import { useServer, type Client } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
+import { inThisThread } from '../../support/inThisThread';
 
-const server = useServer();
+const server = useServer(inThisThread);
 let kubeconfig = '';
 
 beforeEach(() => {

@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { useServer } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
+import { inThisThread } from '../../support/inThisThread';
 
 // A test cannot write the folder of a Pod's service account.
 vi.mock('#engine/sources/apiServer/client/podKubeconfig', () => ({ podNamespace: () => 'runner' }));
 
-const server = useServer();
+const server = useServer(inThisThread);
 
 it.each([
   ['plain', 'runner'],

@@ -5,8 +5,9 @@ import { resolve } from 'node:path';
 import { openDocument } from '#selectors/language/openDocument';
 import { object, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { useServer, type Client } from '#test/processes/lspClient';
+import { inThisThread } from '../../../support/inThisThread';
 
-const server = useServer();
+const server = useServer(inThisThread);
 afterEach(() => vi.unstubAllEnvs());
 
 const ALL = { namespace: undefined };
