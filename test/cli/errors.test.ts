@@ -83,7 +83,7 @@ const token = (revision: bigint, key = 'web/pod-010\0'): string =>
 
 describe('usage errors exit with 2', () => {
   it.each([
-    ['an unknown resource', ['podz'], 'there is no resource "podz": the nearest is pods'],
+    ['an unknown resource', ['podz'], 'there is no resource "podz": the closest name is pods'],
     [
       'an unknown custom resource',
       ['gadgets.example.com'],

@@ -80,7 +80,7 @@ describeVSCode(
       await lens(code, 'Run all');
       const found = await resultsSay(
         code,
-        /^Most keys from etcd: line \d, pods, [\d,]+ for 3 rows$/m,
+        /^Most keys from etcd: line \d, pods, [\d,]+ keys read, 3 rows returned$/m,
       );
       expect(found).toMatch(/^LINE +RESOURCE +KEYS +ROWS +REQUESTS +BYTES +QUERY$/m);
       expect(found).toMatch(/^ +8 +nodes +\d.* Nodes$/m);

@@ -11,7 +11,7 @@ const rejected = (cert: string): string => `rejected the client certificate ${pl
  */
 export const flagRemedies = (command: (name: string) => string, cert?: string): Remedies => ({
   chooseResource: 'name a resource, such as pods, or a prefix, such as /registry/pods/',
-  findResource: `"${command('resources')}" lists those that are stored`,
+  findResource: `to list the resources, run "${command('resources')}"`,
   addNamespace: 'add -n with the namespace',
   inNamespace: (namespace) => `-n ${namespace}`,
   tryEveryKind: 'run "get /registry/" with --yes',

@@ -14,11 +14,11 @@ import type { CommandTotal } from '#engine/lists/totals';
 import type { Style } from '../terminal/style';
 
 /** Widths are fixed, since lines are printed one by one. */
-const WIDTHS = [3, 13, 7, 8, 8, 8, 9, 10] as const;
+const WIDTHS = [3, 13, 9, 8, 8, 8, 9, 10] as const;
 const HEADERS = [
   '#',
   'operation',
-  'page',
+  'page size',
   'keys',
   'matched',
   'so far',

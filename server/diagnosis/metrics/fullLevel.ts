@@ -50,7 +50,7 @@ export function adviseFullLevel({
 }: FullLevel): Pick<DescribedFinding, 'nextStep' | 'advice'> {
   const level = name === '' ? 'their priority level' : `priority level "${name}"`;
   if (busiest === undefined) {
-    const nextStep = `Find who takes the seats of ${level}, with "etcd-list audit".`;
+    const nextStep = `Find which clients fill ${level}, with "etcd-list audit".`;
     const rejected =
       mostRejected === ''
         ? 'The clients that get 429 may be only its victims.'

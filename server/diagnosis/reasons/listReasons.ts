@@ -17,8 +17,9 @@ export const LIST_REASONS: readonly Reason[] = [
     title: () => 'the server no longer has the requested revision',
     meaning: 'An informer then lists again, which is harmless unless it happens often.',
     advice:
-      "If it repeats, make the client list again after a 410, and watch with bookmarks. Start the watch from the list's resourceVersion, not from an object's, which can be much older.",
-    nextStep: 'If it repeats, make the client list again after a 410, and watch with bookmarks.',
+      "If it repeats, check that the client lists again after a 410, and watches with allowWatchBookmarks=true. Start the watch from the list's resourceVersion, not from an object's, which can be much older.",
+    nextStep:
+      'If it repeats, check that the client lists again after a 410, and watches with allowWatchBookmarks=true.',
   },
   {
     id: 'revision-too-new',

@@ -99,7 +99,7 @@ export const STORAGE_REASONS: readonly Reason[] = [
     quote: /\betcd(?:server)?:? request timed out/i,
     title: () => 'requests to etcd time out',
     meaning:
-      'etcd did not commit, read or answer a ping in time. If only its client says so, the request may have had a short timeout of its own.',
+      'etcd did not commit, read or answer a ping in time. If the only error is "DeadlineExceeded", the timeout that the caller set might be too short.',
     advice: 'If it repeats, look at the disk, the CPU and the network of the members of etcd.',
   },
   {

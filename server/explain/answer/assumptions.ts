@@ -109,7 +109,7 @@ function shareText(
     clustered === 'perhaps'
       ? 'The matches might be adjacent in key order: the list costs least if they come first, and most if they come last.'
       : 'The estimate spreads them at random.';
-  return `${rateText(share.likely)} match, or ${rateText(share.low)} to ${rateText(share.high)} with 95 % confidence. ${how}`;
+  return `About ${rateText(share.likely)} of keys match (95 % confidence: ${rateText(share.low)} to ${rateText(share.high)}). ${how}`;
 }
 
 export function sourceTexts({ source, keys }: StoredKeys): string[] {

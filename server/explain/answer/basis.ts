@@ -91,5 +91,5 @@ function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): stri
 
   // At one revision, a read of all objects would have placed the matches.
   const when = stored.matches.kind === 'share' ? ' while etcd was compacted' : '';
-  return `${count}, which were all read${when}`;
+  return `${count}, which ${keys === 1 ? 'was' : 'were all'} read${when}`;
 }

@@ -98,6 +98,6 @@ function informerText(heap: InformerHeap): string {
   const size = heapText(heap);
   if (size === undefined) return 'would hold every object that it gets: memory unknown';
 
-  const form = heap.form === 'typed' ? 'typed objects' : 'unstructured objects; typed need less';
+  const form = heap.form === 'typed' ? 'typed Go structs' : 'unstructured objects; typed need less';
   return `would hold ${size} of live Go heap, assuming ${form}`;
 }

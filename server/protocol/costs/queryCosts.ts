@@ -122,8 +122,12 @@ const FORM_NAMES = { metadata: 'metadata', table: 'tables', objects: 'whole obje
 function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]): string[] {
   const has = (header: string): boolean => headers.includes(header);
   if (!queries.some(({ plan }) => plan?.yours)) {
-    const ofEtcd = note(['KEYS', 'REQUESTS'].filter(has).join(' and '), 'etcd');
-    return [joined([ofEtcd, has('SCANNED') ? 'SCANNED: watch cache' : '']), FIGURE_MARKS];
+    const work = [
+      has('KEYS') ? 'KEYS read from etcd' : '',
+      has('REQUESTS') ? 'REQUESTS sent to etcd' : '',
+      has('SCANNED') ? 'objects SCANNED in the watch cache' : '',
+    ];
+    return [work.filter(Boolean).join(', '), FIGURE_MARKS];
   }
 
   const versions = versionRangesOf(queries.map(({ plan }) => plan?.yours?.lane)).at(-1);

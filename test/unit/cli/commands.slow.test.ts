@@ -286,10 +286,10 @@ describe('messages', () => {
   it('suggests only resources with a similar name', async () => {
     const far = await run(['get', 'xylophones']);
     expect(far.said).toBe(
-      'error: there is no resource "xylophones"; "etcd-list resources" lists those that are stored\n' +
+      'error: there is no resource "xylophones"; to list the resources, run "etcd-list resources"\n' +
         'If you mean etcd keys, name their common start and add --prefix.',
     );
-    expect((await run(['get', 'deploymnets'])).said).toContain('the nearest is deployments;');
+    expect((await run(['get', 'deploymnets'])).said).toContain('the closest name is deployments;');
   });
 
   it('shortens a very long resource name', async () => {

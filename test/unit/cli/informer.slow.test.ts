@@ -45,7 +45,7 @@ describe('explain', () => {
     'secrets?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true',
   ])('estimates the heap of all objects for %s', async (path) => {
     expect(await text(...SIZES, `GET /api/v1/${path}`)).toMatch(
-      /Informer +would hold ~160 MB of live Go heap, assuming typed objects\.?\n/,
+      /(?:Informer +|\(informer\) of these objects )would hold ~160 MB of live Go heap, assuming typed\sGo structs\.?\n/,
     );
   });
 

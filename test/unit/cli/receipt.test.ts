@@ -180,8 +180,8 @@ describe('the text receipt', () => {
     });
     const [first, second, ...rest] = notes;
     expect(first?.split('\n')).toEqual([
-      '  #  operation         page      keys   matched    so far      bytes        time  start key',
-      '  1  list               100       100         1         1   204.8 kB      2.1 ms  /registry/pods/',
+      '  #  operation      page size      keys   matched    so far      bytes        time  start key',
+      '  1  list                 100       100         1         1   204.8 kB      2.1 ms  /registry/pods/',
     ]);
     expect(second).toContain('200       200         2         3');
     expect(rest).toEqual([
@@ -210,7 +210,7 @@ describe('the text receipt', () => {
     });
     expect(notes[0]).toContain('  1  list');
     expect(notes[1]).toBe(
-      '  2  getCurrentRV       100       100         1         2   204.8 kB      2.1 ms  /registry/pods/',
+      '  2  getCurrentRV         100       100         1         2   204.8 kB      2.1 ms  /registry/pods/',
     );
   });
 

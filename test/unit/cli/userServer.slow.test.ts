@@ -96,7 +96,9 @@ it.each([
 it('says who serves resourceVersion=0, and that only a cache ignores its limit', async () => {
   const run = await etcdWith({ ...serverPod('a', 'v1.34.3'), ...EVENT });
   const anyRevision = '-A --limit=5 --resource-version=0';
-  expect(await run(`get pods ${anyRevision}`)).toContain('its watch cache ignores the limit');
+  expect(await run(`get pods ${anyRevision}`)).toContain(
+    'the watch cache of your API server ignores the limit',
+  );
 
   const events = await run(`get events ${anyRevision}`);
   expect(events).toContain('since it has no watch cache for Events');
@@ -171,7 +173,7 @@ it('prefers the version that the user gave', async () => {
   expect(text).toContain(
     'For Kubernetes 1.30 (from --kubernetes-version), assuming default settings:',
   );
-  expect(text).toContain('Most keys from etcd: line 1, pods, 100 for 12 rows');
+  expect(text).toContain('Most keys from etcd: line 1, pods, 100 keys read, 12 rows returned');
   expect(text).toContain('no pods found in namespace default');
 });
 

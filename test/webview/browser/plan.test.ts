@@ -60,7 +60,7 @@ const STATES = {
       '0 keys assuming default settings → Your API server 1.34 would scan 20,000 cached objects → 200 Pods',
       `${OURS} → ${GOT}`,
     ],
-    note: 'With resourceVersion=0, its watch cache ignores the limit. To get pages, leave out resourceVersion=0.',
+    note: 'With resourceVersion=0, the watch cache of your API server ignores the limit. To get pages, leave out resourceVersion=0.',
   },
   prefix: {
     source: 'etcd',

@@ -42,7 +42,7 @@ it('says when the estimate is a lower bound, and what it is based on', () => {
     '500 of 20,000 keys were read for this estimate. That took 503 requests, 20,500 keys, 2.2 MB.';
   expect(notes.slice(0, 3)).toEqual([
     'Estimated for 20,000 keys of about 2.0 kB, of which 80 to 480 match.',
-    '1 % match, or 0.4 % to 2.4 % with 95 % confidence. The estimate spreads them at random.',
+    'About 1 % of keys match (95 % confidence: 0.4 % to 2.4 %). The estimate spreads them at random.',
     read,
   ]);
   const unfiltered = describeForecast(estimates, sample, { ...subject, filtered: false });

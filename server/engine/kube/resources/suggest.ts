@@ -28,7 +28,7 @@ function namesOf({ resource, singular, group, shortNames }: Resource): readonly 
   return [resource, singular, `${resource}.${group}`, ...shortNames];
 }
 
-/** Suggests one or more similar names: `the nearest is pods`, `the nearest are pods, nodes`. */
+/** Suggests one or more similar names: `the closest name is pods`. */
 export function nearestText(names: readonly string[]): string {
-  return `the nearest ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
+  return `the closest ${names.length === 1 ? 'name is' : 'names are'} ${names.join(', ')}`;
 }

@@ -21,8 +21,8 @@ const fits = (pattern: string | undefined, line: string): boolean =>
   pattern !== undefined && new RegExp(pattern).test(line);
 
 it.each([
-  'Most keys from etcd: line 5, events, 3,855 for 1 row',
-  'Most keys since 1.31: line 2, pods, ~300 for 2 rows',
+  'Most keys from etcd: line 5, events, 3,855 keys read, 1 row returned',
+  'Most keys since 1.31: line 2, pods, ~300 keys read, 2 rows returned',
   'Most keys in 1.31 to 1.33: none',
   '  Might have the most: line 3, pods, 0 or ~900',
   'Most scanned since 1.34: line 2, pods, 20,000',

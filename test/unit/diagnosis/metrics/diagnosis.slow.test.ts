@@ -457,14 +457,12 @@ describe('the 429s of a priority level', () => {
     const flows = flow('hogs', 'narrow', 200, 50).map((line) =>
       line.replace('flow_schema="hogs",', ''),
     );
-    expect(stepFor('pods', flows)).toMatch(/^Find who takes the seats of priority level "narrow"/);
+    expect(stepFor('pods', flows)).toMatch(/^Find which clients fill priority level "narrow"/);
   });
 
   it('point to no FlowSchema if none took most of its time', () => {
     const flows = ['a', 'b', 'c'].map((schema) => flow(schema, 'narrow', 60, 20));
-    expect(stepFor('pods', ...flows)).toMatch(
-      /^Find who takes the seats of priority level "narrow"/,
-    );
+    expect(stepFor('pods', ...flows)).toMatch(/^Find which clients fill priority level "narrow"/);
   });
 
   it.each<[string, Record<string, number>, string]>([

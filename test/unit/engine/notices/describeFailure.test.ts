@@ -130,9 +130,9 @@ it.each([
 
 it('keeps the reason at the end of a long message, and hides a JWT in it', () => {
   const token = `${Buffer.from('{"alg":"RS256"}').toString('base64url')}.${'s'.repeat(900)}`;
-  const message = `there is no resource "${'x '.repeat(900)}${token}": the nearest is pods`;
+  const message = `there is no resource "${'x '.repeat(900)}${token}": the closest name is pods`;
   for (const text of bothTexts(new TargetError('unknownResource', message))) {
-    expect(text).toContain('a credential)": the nearest is pods');
+    expect(text).toContain('a credential)": the closest name is pods');
     expect(text.length).toBeLessThan(600);
   }
 });

@@ -93,7 +93,7 @@ describe('an estimate from a sample', () => {
     expect(flat).toContain(
       '2 of them cannot be read. A list that meets one fails, unless it skips them',
     );
-    expect(flat).toContain('with 95 % confidence. ');
+    expect(flat).toContain('(95 % confidence: ');
   });
 
   it('says when nothing in the sample matched', () => {

@@ -111,9 +111,9 @@ it("ranks by the API server's work, and says what it did not compare", () => {
   const readsMuch = row(5, 'pods', { ...pods.plan, ...ours({ keys: 20_000 }) });
   expect(leaders(readsMuch, events, row(7, 'pods', known({ keys: 0 })), prefix, failed)).toEqual([
     FOR_SERVER,
-    'Most keys from etcd: line 1, events, ~300 for 2 rows',
+    'Most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
     'Most scanned: line 5, pods, 20,000',
-    'Most keys among queries that no API server serves: line 9, /app/, 900 for 2 rows',
+    'Most keys among queries that no API server serves: line 9, /app/, 900 keys read, 2 rows returned',
     'Failed, so not compared: line 12',
     'No figure, so not compared: line 7',
   ]);
@@ -131,7 +131,9 @@ it('names the server and its nearest version, also after a list of every kind', 
 });
 
 it('ranks by our run, and names no server, if none could send any of the lists', () => {
-  expect(leaders(prefix)).toEqual(['Most keys from etcd: line 9, /app/, 900 for 2 rows']);
+  expect(leaders(prefix)).toEqual([
+    'Most keys from etcd: line 9, /app/, 900 keys read, 2 rows returned',
+  ]);
 });
 
 it('names a leader for each range of versions that has its own', () => {
@@ -140,15 +142,15 @@ it('names a leader for each range of versions that has its own', () => {
   const uncached = row(3, 'events', byVersion({ keys: 300 }, { keys: 300 }, { keys: 300 }));
   expect(leaders(walk(830), uncached)).toEqual([
     'Your Kubernetes version is unknown: set OPTION',
-    'Most keys before 1.31: line 1, pods, 1,460 for 2 rows',
-    'Most keys on 1.31 to 1.33: line 1, pods, 830 for 2 rows',
-    'Most keys since 1.34: line 3, events, 300 for 2 rows',
+    'Most keys before 1.31: line 1, pods, 1,460 keys read, 2 rows returned',
+    'Most keys on 1.31 to 1.33: line 1, pods, 830 keys read, 2 rows returned',
+    'Most keys since 1.34: line 3, events, 300 keys read, 2 rows returned',
     'Most scanned since 1.34: line 1, pods, 2,100',
   ]);
   const named = queryCostLeaders([walk(830), uncached], '').map(({ leader }) => leader?.line);
   expect(named).toEqual([undefined, 1, 1, 3, 1]);
   expect(leaders(walk(290), uncached)).toContain(
-    'Most keys since 1.31: line 3, events, 300 for 2 rows',
+    'Most keys since 1.31: line 3, events, 300 keys read, 2 rows returned',
   );
 });
 
@@ -173,7 +175,7 @@ it('ranks the known keys, and names an either-or beside them only if it could le
   const known300 = row(1, 'events', known({ keys: 300 }));
   const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));
   expect(leaders(known300, ...walks).slice(1, 5)).toEqual([
-    'Most keys from etcd: line 1, events, 300 for 2 rows',
+    'Most keys from etcd: line 1, events, 300 keys read, 2 rows returned',
     '  Might have the most: line 3, pods, 0 or 900',
     '  So might line 4',
     'Most scanned: line 2, pods, 9',
@@ -241,7 +243,7 @@ it('does not rank a range that is wider than a factor of two', () => {
   const keys = { likely: 500, low: 100, high: 900 };
   const wide = row(2, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys } }));
   expect(leaders(events, wide).slice(1)).toEqual([
-    'Most keys from etcd: line 1, events, ~300 for 2 rows',
+    'Most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
     '  Might have the most: line 2, events, 100 to 900',
   ]);
 });
@@ -250,7 +252,7 @@ it('names the lines that tie with a leader, and none that come close', () => {
   const ties = [1207, 1206, 1207].map((keys, i) => row(20 + i, 'events', known({ keys })));
   expect(leaders(...ties, ...[23, 24, 25].map((line) => ({ ...pods, line })))).toEqual([
     FOR_SERVER,
-    'Most keys from etcd: line 20, events, 1,207 for 2 rows',
+    'Most keys from etcd: line 20, events, 1,207 keys read, 2 rows returned',
     '  Tied with line 22',
     'Most scanned: line 23, pods, 20,000',
     '  Tied with lines 24, 25',

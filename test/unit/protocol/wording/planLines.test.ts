@@ -91,7 +91,7 @@ it('gives each lane its own rows if the cache ignores the limit', () => {
     '100 Pods',
   ]);
   expect(yourServerText({ ...onEtcd, yours })).toMatch(
-    /its watch cache ignores the limit\. To get pages, leave out resourceVersion=0\.$/,
+    /the watch cache of your API server ignores the limit\. To get pages, leave out resourceVersion=0\.$/,
   );
 });
 

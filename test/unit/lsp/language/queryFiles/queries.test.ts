@@ -213,7 +213,7 @@ describe('with a connection', () => {
     const unknown = await check({ resource: 'podz' });
     // It could be the short name of a custom resource whose definition has not been read yet.
     expect(unknown.problems[0]).toMatchObject({ severity: 'warning' });
-    expect(unknown.problems[0]?.message).toContain('the nearest is pods');
+    expect(unknown.problems[0]?.message).toContain('the closest name is pods');
     const absent = await check({ resource: 'gadgets.example.com' });
     expect(absent.problems[0]).toMatchObject({ severity: 'warning' });
     expect(absent.problems[0]?.message).toContain('widgets.example.com');

@@ -357,7 +357,7 @@ describe('resource names', () => {
       [
         'unknown-resource',
         'podz',
-        '"podz" is not a built-in resource: the nearest is pods. Custom resources are looked up when the list runs.',
+        '"podz" is not a built-in resource: the closest name is pods. Custom resources are looked up when the list runs.',
       ],
     ]);
     expect(request('kubectl get podz -A')?.resource).toBe('podz');
@@ -369,7 +369,7 @@ describe('resource names', () => {
       [
         'unknown-resource',
         'widgetz',
-        '"widgetz" is not a built-in resource: the nearest is widgets.example.com. Custom resources are looked up when the list runs.',
+        '"widgetz" is not a built-in resource: the closest name is widgets.example.com. Custom resources are looked up when the list runs.',
       ],
     ]);
     const other = request('kubectl get gadgets.example.com', options);
