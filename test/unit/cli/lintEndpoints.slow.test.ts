@@ -83,6 +83,23 @@ describe('in a plain file', () => {
     ['the Endpoints have only ports', SELECTING + endpoints('db', '[ports: [port: 1]]')],
     ['they have a similar name', SELECTING + endpoints('db-external')],
     ['they are in another namespace', SELECTING + endpoints('db, namespace: shop')],
+    [
+      'templates write both namespaces',
+      service('selector: {app: db}', 'db, namespace: "${APP}"') +
+        endpoints('db, namespace: "${DATA}"'),
+    ],
+    ['a template writes their namespace', SELECTING + endpoints('db, namespace: "${DATA}"')],
+    [
+      "a template writes the Service's namespace",
+      service('selector: {app: db}', 'db, namespace: "${APP}"') + endpoints(),
+    ],
+    [
+      'templates write both namespaces in a build',
+      withOverlay(
+        service('', 'db, namespace: "${APP}"') + endpoints('db, namespace: "${DATA}"'),
+        LABELS,
+      ),
+    ],
     ['they are from a dump', SELECTING + endpoints('db, uid: a1')],
     ['they are from a cleaned dump', SELECTING + endpoints('db', OF_POD)],
     ['they are a custom kind', SELECTING + endpoints().replace('v1', 'example.com/v1')],
@@ -113,6 +130,13 @@ describe('in a Kustomize build', () => {
       'prod/kustomization.yaml:2 In the build of kustomization.yaml: This label gives Service db (../base/all.yaml:3) a selector, so Kubernetes ignores the addresses of Endpoints db (../base/all.yaml:10), and will erase them.',
     ]);
     expect((await lint(files)).coverage).toMatchObject({ matched: 0, withFinding: 1 });
+  });
+
+  it('reports templated namespaces if the build replaces both', async () => {
+    const base = service('', 'db, namespace: "${APP}"') + endpoints('db, namespace: "${DATA}"');
+    expect(await places(withOverlay(base, `${LABELS}namespace: shop\n`))).toEqual([
+      'prod/kustomization.yaml:2',
+    ]);
   });
 
   it('says that a Service with an EndpointSlice also gets Pods', async () => {

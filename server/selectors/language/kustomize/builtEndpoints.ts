@@ -21,7 +21,7 @@ interface EndpointsFinding {
 }
 
 export function checkBuiltEndpoints(all: readonly BuiltObject[]): EndpointsFinding[] {
-  const known = all.filter(({ id, isDeleted }) => !isDeleted && !id.isUnsure);
+  const known = all.filter((each) => !each.isDeleted && hasKnownId(each));
   const byService = Map.groupBy(known.filter(hasAddresses), serviceOf);
   return known
     .filter(({ source }) => source.object.role === 'services' && !source.object.isExternalName)
@@ -32,6 +32,11 @@ export function checkBuiltEndpoints(all: readonly BuiltObject[]): EndpointsFindi
       const endpoints = own.find((each) => !isSlice(each)) ?? own[0];
       return (endpoints && checkService(service, endpoints)) ?? [];
     });
+}
+
+function hasKnownId({ id, source }: BuiltObject): boolean {
+  const isMovedByBuild = id.namespace.length > 1;
+  return !id.isUnsure && (isMovedByBuild || !source.object.isNamespaceTemplated);
 }
 
 const isSlice = ({ source }: BuiltObject): boolean => source.object.kind === 'EndpointSlice';

@@ -21,6 +21,9 @@ export function checkEndpoints(
   const isSpecTemplated = podPorts === undefined;
   if (isSpecTemplated || isConditional) return [];
 
+  // Two templates may write different namespaces.
+  if (service.object.isNamespaceTemplated) return [];
+
   // The files of a folder may be alternatives, but Helm applies a whole render.
   const reach = anyRelease === undefined ? Distance.file : Distance.folder;
   const isErased = ({ object }: IndexedObject): boolean =>
@@ -28,6 +31,7 @@ export function checkEndpoints(
     object.endpoints?.hasAddresses === true &&
     object.name === name &&
     object.namespace === namespace &&
+    !object.isNamespaceTemplated &&
     !object.isConditional;
   return take(search.named('other', name, reach), 1, isErased).map((endpoints) => ({
     ...diagnostic('selector-with-endpoints', endpointsText(endpoints, service.path), anchor),
