@@ -6,6 +6,8 @@ import { CACHER, informerKind } from './errorContext';
 
 /** A program may log one error twice. */
 const MIN_REPEATS = 3;
+/** As `kubectl logs --prefix` prints it. */
+const POD_PREFIX = /^\[pod\/\S+\]/;
 
 /** Says how often the commonest revision of a client got 410, and what to do. Undefined unless one repeats. */
 export function describeRepeats(
@@ -15,11 +17,11 @@ export function describeRepeats(
     const revision = /too old resource version: (\d{1,20}) /.exec(line)?.[1];
     return revision === undefined || CACHER.test(line)
       ? []
-      : { revision, kind: informerKind(line) };
+      : { revision, kind: informerKind(line), pod: POD_PREFIX.exec(line)?.[0] };
   });
 
-  // After a restart of the server, the informers of many kinds are refused the same revision once.
-  const groups = groupsOf(refusals, ({ revision, kind }) => `${revision} ${kind}`);
+  // After a restart of the server, the informers of many kinds and Pods are refused the same revision once.
+  const groups = groupsOf(refusals, ({ revision, kind, pod }) => `${revision} ${kind} ${pod}`);
   const [largest] = groups.sort((a, b) => b.length - a.length);
   if (largest === undefined || largest.length < MIN_REPEATS) return undefined;
 

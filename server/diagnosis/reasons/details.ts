@@ -29,7 +29,7 @@ export const CONNECTION_DETAILS: readonly Detail[] = [
 export const ETCD_CONNECTION_MEANINGS: readonly Detail[] = [
   [
     /connection closed before server preface|server preface: (?:EOF|.{0,120}?connection reset)/,
-    'The server closed the connection before it answered. etcd does that if it expects TLS or a client certificate, and the client uses none.',
+    'At least one server closed the connection before it answered. etcd does that if it expects TLS or a client certificate, and the client uses none.',
   ],
   [/latest balancer error: /, 'The client tried to connect until its timeout ended.'],
 ];

@@ -258,3 +258,44 @@ describe('errors of 410', () => {
     expect(explained(count, line)).toContain('harmless unless');
   });
 });
+
+it("counts a 410's repeats for each Pod of kubectl logs --prefix", () => {
+  const meaningOf = (...pods: string[]): string | undefined =>
+    explainPaste(
+      pods
+        .map(
+          (pod) =>
+            `[pod/${pod}/agent] watch of *v1.Node ended with: too old resource version: 40 (90)`,
+        )
+        .join('\n'),
+    ).errors[0]?.meaning;
+  expect(meaningOf('a', 'b', 'c')).toContain('harmless');
+  expect(meaningOf('a', 'b', 'b', 'b')).toContain('repeats 3 times');
+});
+
+it.each([
+  ['Some resources are remaining: pods. has 1 resource instances', 'pods'],
+  [
+    'Some resources are remaining: pods. has 1 resource instances, secrets. has 9 resource instances',
+    '',
+  ],
+  [
+    'Some content in the namespace has finalizers remaining: a.example/x in 1 resource instances',
+    'a.example/x',
+  ],
+  [
+    'Some content in the namespace has finalizers remaining: a.example/x in 1 resource instances, b.example/y in 9 resource instances',
+    '',
+  ],
+])(
+  'names only a single cause of a Terminating namespace, wherever YAML wraps: %s',
+  (message, name) => {
+    for (const { index } of message.matchAll(/ /g)) {
+      const text = `    message: '${message.slice(0, index)}\n      ${message.slice(index + 1)}'`;
+      expect(
+        explainPaste(text).errors.map((error) => error.name),
+        text,
+      ).toEqual([name]);
+    }
+  },
+);
