@@ -245,6 +245,19 @@ describe('on etcd', () => {
     expect(resources[0]?.contents).toMatchObject({ unreadable, withoutOwner: 3 - unreadable });
   });
 
+  it("gives null for a family's counts if one of its objects is encrypted", async () => {
+    const encrypted = utf8('k8s:enc:aescbc:v1:key:0123456789abcde');
+    const usage = await onEtcdWith([
+      ...many(6, (i) => stored(object('Secret', `open-${i}`))),
+      ...many(5, (i) => stored(object('Secret', `mixed-${i}`))),
+      ['secrets/yard/mixed-5', encrypted],
+    ]);
+    expect((await usage.json('usage secrets')).families).toMatchObject([
+      { name: 'named open-*', withoutOwner: 6, finished: 0 },
+      { name: 'named mixed-*', withoutOwner: null, finished: null },
+    ]);
+  });
+
   const custom = (plural: string, metadata: object = {}) =>
     many(
       2,

@@ -128,6 +128,19 @@ describe('finished objects', () => {
     expect(printed).toContain('→ 99 finished');
   });
 
+  it("get no writer from their family's other objects", async () => {
+    const byOther = { managedFields: [{ manager: 'sweeper' }] };
+    const { findings } = await measure([
+      ...many(100, 'jobs/yard/run-1', job('Complete')),
+      ...many(
+        200,
+        'jobs/yard/run-2',
+        job('Complete', 'True', byOther, { ttlSecondsAfterFinished: 9 }),
+      ),
+    ]);
+    expect(findings.map(({ figures }) => figures)).toEqual([['100 named run-*']]);
+  });
+
   it('get a card for Pods, the fullest namespace first, and only in a narrowed report', async () => {
     const pods = [
       ...many(100, 'pods/yard/step-', pod('Succeeded', WRITTEN)),
@@ -190,6 +203,23 @@ describe('a pile-up', () => {
     const { findings } = await measure(large('pods/yard/web-', object));
     expect(findings.map(({ facts }) => facts?.[0])).toEqual(fact ? [fact] : []);
   });
+
+  it.each([
+    ['packer', 'written by packer'],
+    ['dumper', 'written by dumper and others'],
+  ])(
+    'names the writer of one large object, %s, for all only if it wrote all',
+    async (manager, figure) => {
+      const { findings } = await measure([
+        ...many(120, 'configmaps/yard/day-', { metadata: WRITTEN, data: text(2) }),
+        ...many(1, 'configmaps/yard/day-99', {
+          metadata: { managedFields: [{ manager }] },
+          data: text(900),
+        }),
+      ]);
+      expect(findings.map(({ figures }) => figures.at(-1))).toEqual([figure]);
+    },
+  );
 
   it('of unfinished Jobs with an owner is still one', async () => {
     const { titles } = await measure(large('jobs/yard/run-', job('', '', OWNED, { a: text(90) })));
