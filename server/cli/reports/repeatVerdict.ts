@@ -13,9 +13,10 @@ export function repeatVerdict(text: string, reports: readonly Report[], context:
   const heightOf = (line: string): number => Math.ceil(line.length / (rows.columns ?? 80)) || 1;
   if (!rows.height || sum(text.split('\n').map(heightOf)) + LINES_BELOW <= rows.height) return;
 
-  for (const { verdict, findings } of reports) {
+  for (const [i, { verdict, findings }] of reports.entries()) {
     const card = findings.slice(0, 1).map((finding) => ({ ...finding, advice: [] }));
     const short = { verdict, findings: card, tables: [], notes: [] };
-    notes.line(`\n${printReport(short, { width: lineWidth(rows) }).trimEnd()}`);
+    const heading = i === 0 ? 'Repeated from above:\n' : '';
+    notes.line(`\n${heading}${printReport(short, { width: lineWidth(rows) }).trimEnd()}`);
   }
 }

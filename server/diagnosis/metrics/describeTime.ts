@@ -27,7 +27,10 @@ export function shapeText(traffic: readonly Traffic[], count = 0): string {
   const [one, many] = NOUNS[isWatchStart ? 'watch' : shownKind];
   const noun = count === 0 ? many : counted(count, one, many);
   const target = targetText(traffic);
-  return target === '' ? noun : `${noun} of ${target}`;
+  if (target !== '') return `${noun} of ${target}`;
+
+  // Only discovery counts as a get without a resource.
+  return kind === 'get' ? `${noun} of API discovery` : noun;
 }
 
 /** Names what requests of one resource are for, such as `Pods` or `pods/status`. */

@@ -25,7 +25,7 @@ function checksNote(loads: readonly ResourceLoad[]): Note[] {
   const about = checked.every(({ own }) => own.isAll) ? '' : 'about ';
   const uncounted = checked.some(({ own, stored }) => stored === undefined && !own.isAll);
   return [
-    `These figures exclude ${about}${counted(keys, 'key')} that the server read from etcd for itself, in ${counted(checks, 'check')} of its watch cache.`,
+    `The server also read ${about}${counted(keys, 'key')} from etcd to verify its own cache, in ${counted(checks, 'check')}. This report leaves those reads out.`,
     ...(uncounted
       ? ['The scrape lacks some object counts, so some cache checks count as lists of clients.']
       : []),

@@ -30,7 +30,7 @@ export function accountBars({ sample, progress }: Watching): Bars | undefined {
     length: progress * (sightings / Math.max(all, MIN_SIGHTINGS)),
     figure:
       all < MIN_SIGHTINGS
-        ? measured(sightings, (times) => counted(times, 'time'))
+        ? measured(sightings, (times) => `seen ${counted(times, 'time')}`)
         : estimated(sightings / all, (share) => shareText(share, 1)),
   }));
   const samples = counted(sample.samples, 'sample');

@@ -78,7 +78,7 @@ export function printOverview(
       partLines(cut(part), commands[part.question], i === 0 ? wrapped(caveats, width) : [], width),
     ),
     ...(parts.length === 0 ? wrapped(caveats, width) : []),
-    ...wrapped(about.join(' · '), width),
+    ...wrapped(`Source: ${about.join(' · ')}`, width),
   ]);
   const lines = screens.find(({ length }) => length <= MAX_LINES) ?? screens.at(-1) ?? [];
   return `${lines.join('\n')}\n`;

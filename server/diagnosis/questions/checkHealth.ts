@@ -133,10 +133,10 @@ function checkSpeed(traffic: readonly Traffic[], symptoms: readonly Symptom[]): 
 
   // The median is high, or a symptom is at least as slow as the median or as `MIN_SLOW_MS`.
   const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, MIN_SLOW_MS);
-  return {
-    status: isSlow ? 'trouble' : 'healthy',
-    text: `latency ${duration(ms)}${hasPeak ? `, but ${duration(worstMs)} for some` : ''}`,
-  };
+  let text = `latency ${duration(ms)}`;
+  if (hasPeak) text += `, but ${duration(worstMs)} for some`;
+  else if (worstMs > 0 && isSlow && ms < MAX_FAST_MS) text += ', but some requests are slow';
+  return { status: isSlow ? 'trouble' : 'healthy', text };
 }
 
 /** Finds slow and cut-off requests that are too few for an incident, and that the median hides. */

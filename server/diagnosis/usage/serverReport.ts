@@ -1,6 +1,7 @@
 /** The report on what an API server says about its etcd. */
 import { perSecondText, shareText } from '#common/text/figures';
 import { bytesText, counted, thousands } from '#common/text/numbers';
+import { SERVER_LEASES } from '#engine/scrape/ownReads';
 import type { ReportedResource, ResourceWrites, ServerUsage } from '#engine/scrape/serverUsage';
 import type { Table } from '#protocol/reports/report';
 import type { UsageItem, UsageReport } from '#protocol/reports/usage';
@@ -135,6 +136,11 @@ function resourceTable(usage: ServerUsage, top: Top): Table<UsageItem> {
   });
 }
 
+function writtenName(row: ResourceWrites): string {
+  if (row.resource === SERVER_LEASES) return `${row.resource} (API server's heartbeats)`;
+  return isHeartbeat(row) ? `${row.resource} (heartbeats)` : row.resource;
+}
+
 function writesTable(usage: ServerUsage, top: Top): Table<never> {
   const count = (
     header: string,
@@ -144,7 +150,7 @@ function writesTable(usage: ServerUsage, top: Top): Table<never> {
   return tableOf(usage.writes.slice(0, rows), {
     title: `Most written ${spanText(usage)}`,
     columns: [
-      textColumn('Resource', (row) => `${row.resource}${isHeartbeat(row) ? ' (heartbeats)' : ''}`),
+      textColumn('Resource', writtenName),
       count('Writes', 'writes'),
       numberColumn('Per second', ({ perSecond }) => measured(perSecond, perSecondText)),
       count('Creates', 'create'),

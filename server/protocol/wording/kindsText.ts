@@ -94,7 +94,7 @@ function gapLine({ why, message }: KindsGap, names: string): string {
 export const allGapLines = ({ gaps }: KindsSearched): string[] =>
   gaps.map((gap) => gapLine(gap, namesOf(gap).join(', ')));
 
-/** A line for each reason, such as `Forbidden: secrets, podtemplates, and 164 more in 23 groups`. */
+/** A line for each reason, such as `Forbidden: secrets, podtemplates, and 164 more in 23 API groups`. */
 export function shortGapLines({ gaps }: KindsSearched): string[] {
   const outage = gaps.find(({ why }) => why === 'notTried');
   return GAP_REASONS.flatMap((why) => {
@@ -114,6 +114,6 @@ function someNames(names: readonly string[]): string {
   if (names.length <= MAX_NAMES) return names.join(', ');
 
   const [shown, rest] = [names.slice(0, MAX_NAMES - 1), names.slice(MAX_NAMES - 1)];
-  const groups = counted(new Set(rest.map(groupOf)).size, 'group');
+  const groups = counted(new Set(rest.map(groupOf)).size, 'API group');
   return `${shown.join(', ')}, and ${thousands(rest.length)} more in ${groups}`;
 }

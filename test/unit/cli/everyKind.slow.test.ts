@@ -196,7 +196,7 @@ describe('a gap', () => {
     expect(stderr).toMatch(/^nothing found in 2 of 9 kinds\n/);
     expect(stderr.split('\n').slice(-3)).toEqual([
       'error: 7 of 9 kinds were not fully searched, so objects may be missing (--verbose says more)',
-      '  Forbidden: secrets, events, podtemplates, and 4 more in 4 groups',
+      '  Forbidden: secrets, events, podtemplates, and 4 more in 4 API groups',
       '',
     ]);
   });

@@ -100,7 +100,7 @@ describe('overview', () => {
     const { code, printed, requests } = await overview({});
     expect(code).toBe(0);
     expect(printed).toMatch(
-      /^✓ API server ready[^]*^API server load:\n⚠ Lists of Pods took 100 % of request time[^]*100 lists[^]*^More: etcd-list metrics .*--interval=0.1s\nCaveats: [^]*\n\nWhat fills etcd:\n[^]*^More: etcd-list usage [^]*^prod · 1 API server · watched/m,
+      /^✓ API server ready[^]*^API server load:\n⚠ Lists of Pods took 100 % of request time[^]*100 lists[^]*^More: etcd-list metrics .*--interval=0.1s\nCaveats: [^]*\n\nWhat fills etcd:\n[^]*^More: etcd-list usage [^]*^Source: prod · 1 API server · watched/m,
     );
     expect(printed.trimEnd().split('\n').length).toBeLessThanOrEqual(32);
     expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET']));
@@ -122,7 +122,7 @@ describe('overview', () => {
 
   it('draws a bar for each account in flight, and for each resource', async () => {
     const { printed } = await overview({ user: 'system:serviceaccount:tools:inventory' });
-    expect(printed).toMatch(/^ {2}tools\/inventory +█+ +(?:\d times?|~100 %)$/m);
+    expect(printed).toMatch(/^ {2}tools\/inventory +█+ +(?:seen \d times?|~100 %)$/m);
     expect(printed).toMatch(/^ {2}pods +█{20} +3,000 objects$/m);
   });
 

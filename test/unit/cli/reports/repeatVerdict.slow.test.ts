@@ -19,7 +19,7 @@ describe.each([
 ])('a report of %s that is too tall', (_, args, input, verdict) => {
   it('ends with its verdict', async () => {
     const { stdout, stderr } = await runCommand(args, { input }, terminal(6));
-    const last = stderr.split('\n\n').at(-1)?.trim() ?? '';
+    const last = stderr.split('\nRepeated from above:\n')[1]?.trim() ?? '';
     expect(last).toMatch(verdict);
     expect(stdout).toContain(last);
   });

@@ -154,7 +154,7 @@ describe('the bars of the accounts', () => {
 
   it('stay short and give no share for a stray request', () => {
     expect(accountBars({ sample: sampleOf({ ann: 1 }), progress: 1 })?.rows).toMatchObject([
-      { length: 0.1, figure: { text: '1 time' } },
+      { length: 0.1, figure: { text: 'seen 1 time' } },
     ]);
   });
 });

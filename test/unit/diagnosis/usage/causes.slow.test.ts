@@ -454,7 +454,7 @@ describe('history on a live etcd', () => {
       range: (request, options) =>
         request.key[0] === 0 ? Promise.reject(denied) : whole.range(request, options),
     });
-    expect((await explain()).notes[0]).toContain('exclude deleted objects');
+    expect((await explain()).notes[0]).toContain('miss the history of deleted objects');
   });
 
   it('knows neither writer nor fields of an encrypted object', async () => {

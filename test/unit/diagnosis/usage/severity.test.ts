@@ -113,7 +113,7 @@ it('keeps the finding and the other advice for a small and healthy database, but
     { text: expect.stringMatching(/^Find what .* fix that\.$/) as string, commands: [] },
     { text: expect.stringMatching(/^Compaction has never run/) as string, commands: [] },
   ]);
-  expect(throughEtcd(SMALL, {}, true).findings[0]?.nextStep).toContain('needs no repair');
+  expect(throughEtcd(SMALL, {}, true).findings[0]?.nextStep).toContain('need not free any space');
 });
 
 it.each<[string, number, Partial<EtcdUsage>]>([
