@@ -115,7 +115,7 @@ function verdictLine(recovery: Recovery, options: AccountOptions): string {
 
   const state = search.revision === undefined ? '' : `, as of revision ${search.revision}`;
   const result = isMereCopy(recovery)
-    ? 'Printed it as it is here.'
+    ? 'Printed it as it is there.'
     : `${VERDICT_TEXTS[verdict]} ${printedCount(recovery)}${state}.`;
   return options.verbose || !options.nameAll ? result : `${result} ${options.nameAll}`;
 }

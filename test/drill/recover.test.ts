@@ -505,7 +505,7 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     await kubectl('delete namespace north south --wait=false');
     await save('both.db');
     const { text, steps, keepDisks } = await summarize('-n north --snapshot both.db');
-    const others = /(?<=these are terminating: ).*/.exec(text)?.[0].split(', ') ?? [];
+    const others = /(?<=search for others\): ).*/.exec(text)?.[0].split(', ') ?? [];
     const repeated = others.map((name) => keepDisks[0]!.replace("'north'", `'${name}'`));
     const letDeletionEnd = (): Promise<unknown> =>
       inBoth(async (name) => {

@@ -22,7 +22,7 @@ export function notDeletedLines(recovery: Recovery): string[] {
   const kind = builtInKindOf(notDeleted) ?? 'object';
   const remedy = `${notDeleted.mayHaveEarlier ? 'an earlier revision or ' : ''}an older backup`;
   return wrapped(
-    `The ${kind} is not deleted here: it was created at ${utcTime(notDeleted.createdAt)}, and an accident before that time needs ${remedy}.`,
+    `The ${kind} exists in the snapshot or etcd that we read, and was created at ${utcTime(notDeleted.createdAt)}. If you lost it before that time, you need ${remedy}.`,
   );
 }
 
@@ -69,12 +69,12 @@ function namespaceLines({ search }: Recovery): string[] {
       ? `, and deletions before the compaction at revision ${oldestRevision} cannot be seen`
       : '';
   const replaced = findReplaced(search);
-  const doubt = 'has its new content here. Its old content may need an older backup.';
-  const sentences = [`The namespace is not deleted here${unseen}.`];
+  const doubt = 'you get its new content. Its old content may need an older backup.';
+  const sentences = [`The namespace exists in the snapshot or etcd that we read${unseen}.`];
   if (replaced) sentences.push(replaced.reason);
-  else sentences.push(`An object that was recreated after the accident ${doubt}`);
+  else sentences.push(`If an object was recreated after you lost it, ${doubt}`);
   if (replaced && oldestRevision > 1) {
-    sentences.push(`An object that was recreated before that compaction ${doubt}`);
+    sentences.push(`If an object was recreated before that compaction, ${doubt}`);
   }
 
   return [

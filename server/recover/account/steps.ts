@@ -63,7 +63,7 @@ export function keepDisks(
     'NotFound or "no name was specified" can mean a wrong context, or that a volume is already deleted.',
     'Repeat this step for each other namespace in which something was deleted, or that shares a disk.',
     labelled(
-      'We did not search for those. We only see that these are terminating',
+      'Include these terminating namespaces (we did not search for others)',
       others.join(', '),
     ),
     'Pause Argo CD, Flux or whatever else deploys there. It would make new PVCs, with empty disks.',
@@ -205,7 +205,7 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
     items: [
       ...items,
       getClaims(namespaces),
-      'Do not delete a Pod that uses a Terminating PVC: a StatefulSet would take a new, empty disk. See docs/backups.md in the manual.',
+      'Do not delete a Pod that uses a Terminating PVC: a StatefulSet would take a new, empty disk. To end the wait, stop the workload as step 3 of docs/backups.md in the manual shows. Do not use "kubectl scale" on a StatefulSet: that can delete its other PVCs.',
     ],
   };
 }

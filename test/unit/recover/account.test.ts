@@ -150,10 +150,14 @@ describe('the summary', () => {
 
   it('names the terminating namespaces that have no command, if their names are valid', () => {
     const terminatingNamespaces = ['bank', 'shop', "x'$(y)", 'zoo'];
-    expect(text([web], { terminatingNamespaces })).toContain('are terminating: bank, zoo\n');
-    expect(text([web], { terminatingNamespaces: ['shop'] })).not.toContain('are terminating');
+    expect(text([web], { terminatingNamespaces })).toContain('search for others): bank, zoo\n');
+    expect(text([web], { terminatingNamespaces: ['shop'] })).not.toContain(
+      'terminating namespaces',
+    );
     const many = ['a', 'b', 'c', 'shop'].map((namespace) => ({ ...web, namespace }));
-    expect(text(many, { terminatingNamespaces })).toContain('are terminating: bank, shop, zoo\n');
+    expect(text(many, { terminatingNamespaces })).toContain(
+      'search for others): bank, shop, zoo\n',
+    );
   });
 
   it("shows a backup's time, and that it cannot see who uses the disks, if one may be at risk", () => {
@@ -273,13 +277,15 @@ describe('a namespace that is not deleted', () => {
   it('comes first, with the compaction and its newest objects', () => {
     const deletedEarlier = [deleted('Secret', 'a', 30)];
     expect(lines([web], { newest, deletedEarlier }).join(' ')).toMatch(
-      /^The namespace is not deleted here, and deletions before the compaction at revision 5 cannot be seen\..* 2026-03-04 05:06:07 UTC: secret\/db +an unknown time: namespace\/shop Printed/,
+      /^The namespace exists in the snapshot or etcd that we read, and deletions before the compaction at revision 5 cannot be seen\..* 2026-03-04 05:06:07 UTC: secret\/db +an unknown time: namespace\/shop Printed/,
     );
     expect(recoveryOf([web], { newest }).verdict).toBe('complete');
   });
 
   it('names no compaction if the history is whole', () => {
-    expect(text([web], { newest, oldestRevision: 1 })).toMatch(/^[^.]* not deleted here\./);
+    expect(text([web], { newest, oldestRevision: 1 })).toMatch(
+      /^[^.]* exists in the snapshot or etcd that we read\./,
+    );
   });
 
   it.each<[string, Search]>([
@@ -289,7 +295,7 @@ describe('a namespace that is not deleted', () => {
       { newest, deletedEarlier: [deleted('Namespace', 'shop', 20)] },
     ],
   ])('is not mentioned if %s', (_, search) => {
-    expect(text([web], search)).not.toContain('not deleted here');
+    expect(text([web], search)).not.toContain('namespace exists in');
   });
 });
 

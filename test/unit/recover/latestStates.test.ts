@@ -187,12 +187,12 @@ describe('a namespace', () => {
       etcd.store.compact(put('ConfigMap', 'kube-root-ca.crt'));
       const { summary, stdout } = await run(`recover ${words} --show-secrets`);
       expect(summary).toMatch(
-        /^The namespace is not deleted here, and deletions before the compaction/,
+        /^The namespace exists in the snapshot or etcd that we read, and deletions before the compaction/,
       );
       expect(summary).toContain(
         'at: 2026-05-06 07:08:09 UTC: secret/db an unknown time: secret/c an unknown time: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
       );
-      expect(stdout).toMatch(/^# The namespace is not deleted here/);
+      expect(stdout).toMatch(/^# The namespace exists in the snapshot or etcd that we read/);
     },
   );
 

@@ -88,7 +88,9 @@ it('names the revision that has the original of a Secret that was created again'
   const { earlier, text } = await recover({ namespace: 'shop' });
   const reason = `Here, secret/login was deleted and created again. Revision ${revision} has the earlier content.`;
   expect(earlier).toEqual({ revision, reason });
-  expect(text.replaceAll('\n# ', ' ')).toContain(`is not deleted here. ${reason} The newest`);
+  expect(text.replaceAll('\n# ', ' ')).toContain(
+    `exists in the snapshot or etcd that we read. ${reason} The newest`,
+  );
   const original = await recover({ namespace: 'shop', revision }, { showSecrets: true });
   expect(original.text).toContain('password: b2xk');
 
@@ -140,8 +142,8 @@ it('returns the latest state of an object for revision 0', async () => {
   for (const state of ['old', 'new']) put('ConfigMap', 'a', { data: { state } });
   const { text } = await recover({ key: toHex(utf8(keyOf('ConfigMap', 'a'))), revision: 0 });
   expect(manifestsIn(text)).toMatchObject([{ data: { state: 'new' } }]);
-  expect(text).toMatch(/^# The ConfigMap is not deleted here/);
-  expect(text.match(/not deleted here/g)).toHaveLength(1);
+  expect(text).toMatch(/^# The ConfigMap exists in the snapshot or etcd that we read/);
+  expect(text.match(/exists in the snapshot/g)).toHaveLength(1);
 });
 
 it('points to the deleted objects for revision 0 if the name had other content', async () => {
@@ -190,7 +192,7 @@ it('names every object in comments that change no manifest', async () => {
   ]);
   const [top, end] = [text.slice(0, text.indexOf('apiVersion')), text.split('# Printed, ')[1]];
   expect(top).toMatch(
-    /^# The namespace is not deleted[^]*^# Printed 5 of 5 .*\n# 1\. Protect the disks/m,
+    /^# The namespace exists in the snapshot[^]*^# Printed 5 of 5 .*\n# 1\. Protect the disks/m,
   );
   expect(top).not.toContain('configmap/a');
   expect(top).toContain('# For earlier deletions, use "Show deleted objects"');
