@@ -224,7 +224,7 @@ describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs/get.mjs'
       const input = count({ files: [log] });
       expect((await audit('-', input)).total.requests).toBe(calm.length + lists.length);
       const { stdout } = await runCommand(['audit', '-'], { input });
-      expect(stdout).toMatch(/10:10:00–10:12:00 UTC · measured/);
+      expect(stdout).toMatch(/10:10:00–10:12:00 UTC$/m);
       const [, flags = '', file = ''] =
         /etcd-list (audit .*) '(.*)' \| duckdb -csv \| etcd-list audit -$/m.exec(stdout) ?? [];
       const query = (await runCommand([...flags.split(' '), file])).stdout;

@@ -98,9 +98,12 @@ function cardLines(card: Card, width: number): string[] {
   const head = wrapped(title, width, `${MARKS[severity].sign} `, '  ');
   const [last = '', when] = [head.pop(), cellText(whenAndBasis(card))];
   const room = width - textWidth(last) - textWidth(when);
+  const isOneLine = when === '' || room >= GAP;
   return [
     ...head,
-    ...(room >= GAP ? [last + ' '.repeat(room) + when] : [last, `  ${when}`]),
+    ...(isOneLine
+      ? [`${last}${' '.repeat(Math.max(room, 0))}${when}`.trimEnd()]
+      : [last, `  ${when}`]),
     ...packed(figures, ' · ', '  ', width),
     ...facts.flatMap((fact) => wrapped(fact, width, '  ')),
     ...(nextStep === '' ? [] : wrapped(nextStep, width, '  → ', '    ')),

@@ -1,5 +1,6 @@
 /** The parts of a card and of the health line that the terminal and the pages write alike. */
-import type { Basis, Card, Severity, Status } from '../reports/report';
+import { joined } from '#common/text/sentences';
+import type { Card, Severity, Status } from '../reports/report';
 
 export const MAX_TITLE_WORDS = 14;
 export const MAX_FIGURES = 3;
@@ -19,12 +20,6 @@ export const MARKS: Readonly<Record<Severity | Status, Mark>> = {
   unknown: { sign: '?', label: 'Not certain' },
 };
 
-const BASIS_LABELS: Readonly<Record<Basis, string>> = {
-  stated: 'directly reported',
-  measured: 'measured',
-  guessed: 'unconfirmed',
-};
-
-/** Says when a finding happened and how we know, such as `since 19:39 UTC · measured`. */
+/** Says when a finding happened, and whether it is a guess: `since 19:39 UTC · diagnosis unconfirmed`. */
 export const whenAndBasis = ({ when, basis }: Card): string =>
-  when === '' ? BASIS_LABELS[basis] : `${when} · ${BASIS_LABELS[basis]}`;
+  joined([when, basis === 'guessed' ? 'diagnosis unconfirmed' : '']);

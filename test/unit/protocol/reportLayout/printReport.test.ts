@@ -41,13 +41,13 @@ describe('cards', () => {
     severity: 'error',
     title,
     when: 'since 19:39 UTC',
-    basis: 'stated',
+    basis: 'guessed',
     figures: ['578 writes failed', '99 % of all'],
     nextStep: 'Compact it.',
     advice: [{ text: 'Stop it.', commands }],
   });
   const cardLines = (title: string) => [
-    `✕ ${title}`.padEnd(65) + 'since 19:39 UTC · directly reported',
+    `✕ ${title}`.padEnd(61) + 'since 19:39 UTC · diagnosis unconfirmed',
     '  578 writes failed · 99 % of all',
     '  → Compact it.',
   ];
@@ -71,6 +71,12 @@ describe('cards', () => {
     ]);
   });
 
+  it.each(['stated', 'measured'] as const)('has no label for a %s finding', (basis) => {
+    const firstLine = (when: string) => lines({ findings: [{ ...card('A'), basis, when }] })[0];
+    expect(firstLine('at noon')).toBe('✕ A'.padEnd(93) + 'at noon');
+    expect(firstLine('')).toBe('✕ A');
+  });
+
   it('always shows commands', () => {
     const findings = [card('A', ['etcdctl defrag']), card('B', ['kubectl scale'])];
     expect(lines({ findings }).filter((line) => line.startsWith('      '))).toEqual([
@@ -88,7 +94,7 @@ describe('cards', () => {
   it('keeps a long title within the line, and its control characters out of the terminal', () => {
     const printed = lines({ findings: [card(`\u001b[2J${'name '.repeat(18)}`)] });
     expect(printed.filter((line) => line.length > 100 || line.includes('\u001b'))).toEqual([]);
-    expect(printed).toContain('  since 19:39 UTC · directly reported');
+    expect(printed).toContain('  since 19:39 UTC · diagnosis unconfirmed');
   });
 });
 
