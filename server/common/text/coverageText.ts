@@ -7,11 +7,14 @@ export type Coverage = Readonly<Record<SelectorState, number>>;
 
 /** Says how many selectors match; empty if there are none. `lister` is the flag or command that lists the others. */
 export function coverageText(coverage: Coverage, lister?: string): string {
-  const { matched } = coverage;
+  const { matched, withFinding } = coverage;
   const all = Object.values(coverage).reduce((total, count) => total + count, 0);
   if (all === 0) return '';
 
   const verb = matched === 1 || all === 1 ? 'matches' : 'match';
-  const others = lister && matched < all ? `; ${lister} lists the rest` : '';
+  const undecided = all - matched - withFinding;
+  const doubt =
+    undecided > 0 ? `, including ${thousands(undecided)} that lint could not judge` : '';
+  const others = lister && matched < all ? `; ${lister} lists the rest${doubt}` : '';
   return `${thousands(matched)} of ${counted(all, 'selector')} ${verb}${others}`;
 }

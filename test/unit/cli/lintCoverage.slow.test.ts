@@ -70,7 +70,9 @@ describe('in files', () => {
       'a.yaml': yaml(oven, typo, onNode),
     });
     const plain = await runCommand(['lint', folder]);
-    expect(plain.stderr).toContain('1 of 3 selectors matches; --verbose lists the rest\n');
+    expect(plain.stderr).toContain(
+      '1 of 3 selectors matches; --verbose lists the rest, including 1 that lint could not judge\n',
+    );
     const { stdout, stderr } = await runCommand(['lint', '-ojson', '--verbose', folder]);
     expect(stderr.match(/(?<=a\.yaml:\d+:\d+: ).*/g)).toEqual([
       'app=bakerry has a finding',

@@ -21,6 +21,11 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: "audit's totals, and a table row that wraps. The same figures are in total, from, to and callers.",
   },
   {
+    text: /^Load estimates the API server's seconds of work/,
+    from: BOTH,
+    why: "It explains two headers of audit's table.",
+  },
+  {
     text: /^note: to see how many keys and bytes the lists read, add --endpoints/,
     from: BOTH,
     why: "It is about columns of audit's table. The tool reads only files.",

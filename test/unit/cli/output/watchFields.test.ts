@@ -33,7 +33,7 @@ const CHANGES = [
 const LAST = { type: 'ADDED', object: { ...TYPE, ...dial(7, 'tuner', {}, 'last') } };
 const LINES = [
   '  3 by tuner: data.level',
-  '  4, owned by tuner: data.level',
+  '  4, possibly by tuner: data.level',
   '  5: data.other',
   '  6 by restorer…: data.level',
 ];

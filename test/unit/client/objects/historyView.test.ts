@@ -211,7 +211,7 @@ it("names a change's writer, or else the owner of its fields", async () => {
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   await view.show({ handle, resource: 'pods', key: '2f61' });
   const rows = view.getChildren().slice(0, changes.length);
-  expect(rows.map(({ description }) => description)).toEqual(['tuner', 'owned by tuner', '']);
+  expect(rows.map(({ description }) => description)).toEqual(['tuner', 'possibly by tuner', '']);
 });
 
 it.each([

@@ -138,7 +138,7 @@ describe('the first finding', () => {
       more: { code: 429 },
     });
     expect(findings).toMatchObject([{ kind: 'writes', program: 'kubelet' }]);
-    expect(findings[0]?.summary).not.toMatch(/seats|concurrency limit/);
+    expect(findings[0]?.summary).not.toMatch(/seats|concurrency/i);
   });
 
   it('names two programs that write the same object once', async () => {

@@ -240,7 +240,7 @@ it('names kubelets that flood the server throughout and get 429, and asks for no
   const rejected = { ...writes, from: 0.001, every: 0.1, more: { ...writes.more, code: 429 } };
   const { findings } = await reportOn(...cluster(4, 60), writes, rejected);
   expect(findings).toMatchObject([{ kind: 'writes', program: 'kubelet' }]);
-  expect(findings[0]?.summary).not.toMatch(/seats|concurrency limit/);
+  expect(findings[0]?.summary).not.toMatch(/seats|concurrency/i);
 });
 
 it('takes the largest client of an incident from the time of the incident', async () => {

@@ -220,12 +220,12 @@ describe('a count of writes', () => {
   it('says that it leaves out those that failed', async () => {
     const table = await tableOf(updates, { ...updates, from: 1, every: 6, more: { code: 409 } });
     expect(table).toContain('"Accepted writes"');
-    expect(table).toContain('30 accepted write requests for shop/key');
+    expect(table).toContain('shop/key with 30 accepted write requests');
   });
 
   it('does not claim success if the log has no statuses', async () => {
     const table = await tableOf({ ...updates, more: { slowLog: 'trace', code: undefined } });
-    expect(table).toContain('30 write requests for shop/key');
+    expect(table).toContain('shop/key with 30 write requests');
     expect(table).not.toMatch(/accepted|at least/i);
   });
 });

@@ -113,7 +113,7 @@ describe('a folder', () => {
     expect(report.ids).toEqual(['a', 'b']);
     expect(warnings(report).filter((text) => !/^pod-[1-4]/.test(text))).toEqual([
       'loop: skipped, because it is a link to a folder',
-      'pod-0.yaml: skipped, because it has no requests and no log line with a known reason',
+      'pod-0.yaml: skipped, because it has no requests and no error message that we recognize',
       'the same for 2 more files',
     ]);
   });

@@ -39,12 +39,12 @@ describe('history', () => {
     etcd.remove(`${MAPS}shop/a`);
     for (const source of etcd.sources()) {
       expect((await run('cm a -n shop', source)).stdout.split('\n')).toEqual([
-        'REVISION   CHANGE    TIME                   WRITER          FIELDS',
+        'REVISION   CHANGE    TIME                   WRITER             FIELDS',
         '7          deleted   <unknown>              <unknown>',
-        `6          changed   ${time}   edit            data.c`,
-        '5          changed   <unknown>              <unknown>       data.a',
-        '4          changed   <unknown>              owned by edit   data.b',
-        `3          changed   ${time}   edit            data.b`,
+        `6          changed   ${time}   edit               data.c`,
+        '5          changed   <unknown>              <unknown>          data.a',
+        '4          changed   <unknown>              possibly by edit   data.b',
+        `3          changed   ${time}   edit               data.b`,
         `2          created   ${time}   helm`,
         '',
       ]);

@@ -54,7 +54,7 @@ it('counts every change of two writers that fight over a field, from the first',
   write('a', level(0, 'restorer'));
   write('a', level(1, 'tuner'));
   expect(write('a', level(2, 'tuner'))).toEqual([
-    '1× owned by tuner: data.level',
+    '1× possibly by tuner: data.level',
     '2× by tuner: data.level',
     '1× by restorer: data.level',
   ]);
@@ -66,7 +66,7 @@ it("takes a change's time from managedFields, or else says when it was seen", ()
   write('a', configMap({ level: '1' }, 'tuner', time));
   write('a', configMap({ level: '2' }, 'tuner', time));
   expect(changed.changesOf(utf8('a'))).toEqual([
-    { text: 'owned by tuner: data.level', count: 1, at: NOW },
+    { text: 'possibly by tuner: data.level', count: 1, at: NOW },
     { text: 'by tuner: data.level', count: 1, at: Date.parse(time), isStated: true },
   ]);
 });
