@@ -350,7 +350,7 @@ export const adviseRelists = ({ name }: RankedProgram): AuditAdvice =>
   advice(`Let ${name} change the CRD less often: each change ends all watches of its objects.`);
 
 export const UNDO_FLOW_CONTROL = advice(
-  "If that change is the cause, undo it. Or raise nominalConcurrencyShares and queues in the client's PriorityLevelConfiguration.",
+  "If that change is the cause, undo it. Or raise nominalConcurrencyShares and queues in the client's priority level.",
 );
 
 /**
