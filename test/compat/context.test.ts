@@ -258,6 +258,23 @@ const only =
     return isAllowed ? undefined : [403, { kind: 'Status', code: 403, reason: 'Forbidden' }];
   };
 
+it('lint names a namespace that refuses every list', async () => {
+  const { kubeconfig } = await startFakeCluster(
+    [namespace('shop'), namespace('dock')],
+    {},
+    ({ pathname }) =>
+      pathname.includes('/namespaces/dock/') ? [403, { kind: 'Status', code: 403 }] : undefined,
+  );
+  const input = ['shop', 'dock']
+    .map((name) => object('v1 Service', 'web', { selector: { app: 'web' } }, { namespace: name }))
+    .map((each) => JSON.stringify(each))
+    .join('\n---\n');
+  const { stdout } = await cli.run(['lint', '-', '-ojson', `--kubeconfig=${kubeconfig}`], {
+    input,
+  });
+  expect(JSON.parse(stdout)).toMatchObject({ cluster: { refusedNamespaces: ['dock'] } });
+});
+
 describe('an account that may list only Namespaces', () => {
   async function run(args: string) {
     const { kubeconfig } = await startFakeCluster(
