@@ -283,7 +283,8 @@ export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'namespace-has-content',
     fault: 'unknown',
-    line: /Some resources are remaining: (?:[\w.-]{1,317} has \d{1,9} resource instances, |([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d)/,
+    // YAML may wrap the message at any space, so only its last word shows that no second name follows.
+    line: /Some resources are remaining: (?:[\w.-]{1,317} has \d{1,9} resource instances,|([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d{1,9} resource \w)/,
     title: (name) => `a namespace that is being deleted still has ${name || 'objects'}`,
     meaning: 'It stays Terminating until all its objects are gone.',
     advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and names their finalizers.',
@@ -292,7 +293,7 @@ export const LIST_REASONS: readonly Reason[] = [
     id: 'namespace-has-finalizers',
     fault: 'unknown',
     // Of several finalizers, the first may not be the cause, so only a single one is named.
-    line: /namespace has finalizers remaining: (?:[\w./-]{1,317} in \d{1,9} resource instances, |([\w./-]{1,317}) in \d)/,
+    line: /namespace has finalizers remaining: (?:[\w./-]{1,317} in \d{1,9} resource instances,|([\w./-]{1,317}) in \d{1,9} resource \w)/,
     title: (name) =>
       `objects in a Terminating namespace still have ${name ? `the finalizer ${name}` : 'finalizers'}`,
     meaning: 'The controller of a finalizer removes it once it has cleaned up after the object.',

@@ -820,7 +820,7 @@ describe('samples of the requests in flight', () => {
     const { headline, findings } = sampled((i) => [list(i < 41 ? 'shop/inventory' : 'a/other')]);
     expect(headline).toContain('lists of Secrets is shop/inventory, seen in 41 of 60 samples');
     expect(findings[0]).toMatchObject({
-      title: 'Lists of Secrets took 97 % of request time; top sampled account: shop/inventory',
+      title: 'Lists of Secrets took 97 % of request time; seen most from shop/inventory',
       accounts: [account('shop/inventory')],
     });
   });

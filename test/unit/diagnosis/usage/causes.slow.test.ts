@@ -264,7 +264,7 @@ describe('the writer', () => {
     times(7, (i) => writeAs('few', `a/r-${i}00x`, 900_000));
     const { verdict, families } = await explain();
     expect(verdict.sentences).toEqual([
-      expect.stringMatching(/named r-\* .* kB on average, written by many\.$/),
+      expect.stringMatching(/named r-\* .* kB on average, written by many and others\.$/),
       expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
       'These 2,007 configmaps have no owner.',
       'In the configmaps (named r-*), the field data.blob makes up about 98 % of the JSON.',
@@ -326,7 +326,7 @@ describe('the writer', () => {
   it('of large objects is not that of the largest', async () => {
     times(9, (i) => writeAs('many', `a/large-${i}`, 800_000));
     writeAs('one', 'a/largest', 900_000);
-    expect((await explain()).first).toMatch(/ written by many\.$/);
+    expect((await explain()).first).toMatch(/ written by many and others\.$/);
   });
 
   it('is not blamed for updating each object once', async () => {

@@ -248,7 +248,7 @@ describe('a pile-up', () => {
       ...many(99, 'configmaps/yard/b-', {}),
     ]);
     expect(tables[1]?.rows.map(({ note }) => note)).toEqual([
-      'These objects have no owner',
+      'These objects have no ownerReferences',
       undefined,
     ]);
   });
