@@ -264,7 +264,7 @@ describe('the writer', () => {
     times(7, (i) => writeAs('few', `a/r-${i}00x`, 900_000));
     const { verdict, families } = await explain();
     expect(verdict.sentences).toEqual([
-      expect.stringMatching(/named r-\* .* kB on average, written by many and others\.$/),
+      expect.stringMatching(/named r-\* .* kB on average, written by many\.$/),
       expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
       'These 2,007 configmaps have no owner.',
       'In the configmaps (named r-*), the field data.blob makes up about 98 % of the JSON.',
