@@ -19,7 +19,7 @@ export const LIST_REASONS: readonly Reason[] = [
     advice:
       "If it repeats, check that the client lists again after a 410, and watches with allowWatchBookmarks=true. Start the watch from the list's resourceVersion, not from an object's, which can be much older.",
     nextStep:
-      'If it repeats, check that the client lists again after a 410, and watches with allowWatchBookmarks=true.',
+      'If it repeats, check that the client lists again after a 410, and sets allowWatchBookmarks=true.',
   },
   {
     id: 'revision-too-new',

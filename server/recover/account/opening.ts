@@ -53,7 +53,7 @@ function findReplaced({ newest, deletedEarlier }: Recovery['search']): EarlierSt
   const included = replaced.filter((each) => existsAt(each, revision));
   const names = cellText(listObjects(included, false, false));
   const verb = included.length === 1 ? 'was' : 'were';
-  const reason = `Here, ${names} ${verb} deleted and created again. Revision ${revision} has the earlier content.`;
+  const reason = `${names} ${verb} deleted and created again. Revision ${revision} has the earlier content.`;
   return { revision, reason };
 }
 

@@ -38,7 +38,7 @@ const withoutTimes = (text: string): string =>
     .replace(/\b(?:\d+ min )?\d[\d,.]* ?(?:µs|ms|s|min)\b/g, 'TIME')
     .replace(/("\w*(?:Ms|[sS]econds|At)": ?)[^,}\n]+/g, '$1TIME')
     .replace(/\b\d\d:\d\d:\d\d\b/g, 'TIME')
-    .replace(/in \d+ samples?/g, 'in the samples of TIME')
+    .replace(/\b\d+ samples?\b/g, 'the samples of TIME')
     .replace(/ {2,}/g, '  ');
 
 interface Setting extends CommandOptions {

@@ -37,8 +37,8 @@ describe('cheaper ways', () => {
     const ways = cheaperWays(asked('pods?limit=500', WALK), server('1.31'), known);
     expect(ways.map(({ saves }) => saves)).toEqual([
       '1,500 keys from etcd',
-      'scanning and sending the objects of other nodes',
-      'scanning and sending the objects of other namespaces',
+      'the server from scanning and sending the objects of other nodes',
+      'the server from scanning and sending the objects of other namespaces',
       'about 2.6 MB sent',
       'about 2.2 MB sent',
     ]);

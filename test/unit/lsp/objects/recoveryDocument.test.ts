@@ -86,7 +86,7 @@ it('names the revision that has the original of a Secret that was created again'
   await remove(keyOf('ConfigMap', 'gone'));
 
   const { earlier, text } = await recover({ namespace: 'shop' });
-  const reason = `Here, secret/login was deleted and created again. Revision ${revision} has the earlier content.`;
+  const reason = `secret/login was deleted and created again. Revision ${revision} has the earlier content.`;
   expect(earlier).toEqual({ revision, reason });
   expect(text.replaceAll('\n# ', ' ')).toContain(
     `exists in the snapshot or etcd that we read. ${reason} The newest`,
@@ -110,7 +110,7 @@ it('still warns of older replacements after a compaction, beside one that it fou
   put('ConfigMap', 'a', { data: { state: 'new' } });
   const { text } = await recover({ namespace: 'shop' });
   expect(text.replaceAll('\n# ', ' ')).toMatch(
-    /configmap\/a was deleted and created again\. .* before that compaction .* older backup/,
+    /configmap\/a was deleted and created again\. .* before that compaction, .* older backup/,
   );
 });
 
@@ -224,7 +224,7 @@ it('replays many revisions only if the user agreed', async () => {
   write(6000);
   const unasked = await recover({ namespace: 'shop' });
   expect(unasked.toReplay).toBeGreaterThan(6000);
-  expect(unasked.text).toMatch(/^# Searched only the last [^]*choose "Search"\.\n# 1\. Keep/);
+  expect(unasked.text).toMatch(/^# Searched only the last [^]*choose "Search"\.\n# 1\. Protect/);
   expect(unasked.text).not.toContain('--yes');
   const agreed = await recover({ namespace: 'shop' }, { confirmed: true });
   expect(agreed.toReplay).toBe(0);

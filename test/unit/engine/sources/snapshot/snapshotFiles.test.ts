@@ -164,7 +164,7 @@ describe('--snapshot', () => {
     ['a.tgz', gzipSync('ustar'.padStart(262)), 'it is a tar archive; unpack it first'],
     ['text.gz', gzipSync('text'), 'it is a gzip file, but not of a bbolt database'],
     ['cut.gz', gzipSync(small).subarray(0, 20), 'the gzip file is cut off'],
-    ['zeroed.db', Buffer.from(small).fill(0, 0, 8192), 'starts with zeros, so the root of its'],
+    ['zeroed.db', Buffer.from(small).fill(0, 0, 8192), 'starts with zeros, so its top-level index'],
     ['cut.zip', zip({ small }).subarray(0, -20), 'the zip file is damaged or cut off'],
     ['two.zip', zip({ a: small, b: small }), 'it is a zip of 2 snapshots'],
     ['none.zip', zip({ state }), 'it is a zip file without a bbolt database'],

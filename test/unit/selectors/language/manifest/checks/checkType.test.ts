@@ -104,7 +104,7 @@ describe('a value of the wrong type', () => {
     expect(others).toEqual([]);
     expect(only?.[1]).toBe(at);
     expect(only?.[2]).toMatch(
-      /^Must be a (?:map|list|string), not a (?:map|list|string|number)\. json: /,
+      /^Must be a (?:map of "key: value" pairs|list|string), not a (?:map|list|string|number)\. json: /,
     );
     expect(only?.[2]).toContain(`json: cannot unmarshal ${json} into Go struct field ${field}`);
   });
