@@ -153,7 +153,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const shown = panel.region('Token of this run');
     for (const name of [
       /^Continues after \S+\/\S+$/,
-      /^Revision \d+$/,
+      /^resourceVersion \d+$/,
       /^Validity Still valid on demo/,
     ]) {
       await shown.getByRole('row', { name }).waitFor();

@@ -30,7 +30,7 @@ it('explains the doubling, the cap and the stream of a run', async () => {
   const list = await demo(20_000);
   const first = await list({ labelSelector: 'app=nginx', limit: '100' });
   expect(whyRun(first)).toBe(
-    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. With a fixed page size of 100, this list would take 100 requests. In return, doubling read 2,799 keys more than needed. Kubernetes never streams a list with both a limit and a selector.',
+    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. With a fixed page size of 100, this list would take 100 requests. In return, doubling read 2,799 keys more than needed. A list with both a limit and a selector is read in pages, even from an etcd that can stream.',
   );
   expect(givenByRun(first)).toMatchObject({ keys: '20000', matchRate: '1%' });
   expect(givenByRun(first)?.objectSize).toMatch(/^27\d\dB$/);

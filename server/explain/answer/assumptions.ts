@@ -122,8 +122,9 @@ export function sourceTexts({ source, keys }: StoredKeys): string[] {
   const { cost, unreadable } = source;
   const took = `${counted(cost.requests, 'request')}, ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}`;
   const skipped = `${thousands(unreadable)} of them cannot be read. A list that meets one fails, unless it skips them.`;
+  const work = source.objects < keys ? 'Choosing and reading them' : 'That';
   return [
-    `${read} read for this estimate. That took ${took}.`,
+    `${read} read for this estimate. ${work} took ${took}.`,
     ...(unreadable > 0 ? [skipped] : []),
   ];
 }

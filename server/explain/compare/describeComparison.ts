@@ -90,7 +90,7 @@ export function describeComparison(
     chartedColumns: [REQUESTS, FETCHED, BYTES, TIME].map((column) => columns.indexOf(column)),
     notes: [
       ...(subject.userServer ? [`These figures are of our own runs. ${subject.userServer}`] : []),
-      ...ways.map(({ way }) => `${wayTitles[way]} (${way}): ${describeWay(way, subject)}.`),
+      ...ways.map(({ way }) => `${wayTitles[way]}: ${describeWay(way, subject)}.`),
       'Over-fetched keys arrived after the list was already full.',
       ...(ways.some(({ figures, broken }) => (figures ?? broken)?.closedEarly) ? [BOUNDS] : []),
       rounds > 1

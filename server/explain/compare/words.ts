@@ -7,8 +7,8 @@ import { TokenLeadError } from './runWay';
 
 const WAY_TEXTS: Readonly<Record<WayName, string>> = {
   pages:
-    'as an API server without a watch cache reads: pages start at the limit and double, up to 10,000 keys',
-  stream: 'one RangeStream, closed when the list is complete',
+    'pages start at the limit and double, up to 10,000 keys. An API server without a watch cache reads this way',
+  stream: 'etcd sends chunks in one call (RangeStream), which we close when the list is complete',
   naive: 'every page as large as the limit',
   adaptive: 'pages sized by the match rate so far',
 };
@@ -38,8 +38,8 @@ export function describeWay(way: WayName, list: ComparedList): string {
   if (way === 'stream' && list.toTheEnd) return 'one RangeStream of the list without its limit';
   if (!isOurWay(way, list)) return WAY_TEXTS[way];
 
-  const why = way === 'stream' ? ', which never streams with both a limit and a selector' : '';
-  return `not in Kubernetes${why}: ${WAY_TEXTS[way]}`;
+  const when = way === 'stream' ? ' if a list has both a limit and a selector' : '';
+  return `${WAY_TEXTS[way]}. Kubernetes does not read this way${when}`;
 }
 
 /** Says what all runs agreed on. */

@@ -127,7 +127,7 @@ function seatsBySize(request: SeatRequest, inputs: SeatInputs, isMeasured: boole
   const mostBytes = fromCache ? MAX_CACHE_BYTES : Infinity;
   const most = clamp(exactly(mostBytes / BYTES_PER_SEAT), 100).high;
   const each = isMeasured
-    ? 'one per 100 kB'
+    ? 'one per 100 kB that the server expects to load'
     : 'as the server assumes 1.5 MB for an object without a cache';
   const rule = `up to ${most} seats, ${each}`;
   if (objects === undefined || size === undefined) return { seats: undefined, rule };

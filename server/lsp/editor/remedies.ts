@@ -7,7 +7,7 @@ import type { SourceId } from '#protocol/connections/sources';
 
 export const SETTING_REMEDIES: Remedies = {
   chooseResource: 'choose a resource, such as pods',
-  findResource: 'the view LIST Explorer shows the resources of the open connection',
+  findResource: 'to see the resources, expand the connection in the LIST Explorer side bar',
   addNamespace: 'write the namespace',
   inNamespace: (namespace) => namespace,
   tryEveryKind: 'press "Try all kinds" in the panel',

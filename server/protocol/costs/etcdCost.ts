@@ -42,6 +42,10 @@ export function joinPageServers(lists: readonly WorkedOut[]): PageServers {
   return { servedBy, ...(isProbed && { isProbed }) };
 }
 
-/** `2 extra requests (2.1 kB)`; empty if none. */
-export const countingReadsText = (cost: EtcdCost | undefined): string =>
-  ownRequestsText({ ownRequests: cost?.lists.flatMap((list) => list.ownRequests) ?? [] });
+/** `2 extra requests (2.1 kB) to infer what etcd read`; empty if none. */
+export function countingReadsText(cost: EtcdCost | undefined): string {
+  const sent = ownRequestsText({
+    ownRequests: cost?.lists.flatMap((list) => list.ownRequests) ?? [],
+  });
+  return sent && `${sent} to infer what etcd read`;
+}

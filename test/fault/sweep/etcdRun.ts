@@ -56,7 +56,7 @@ function steady(text: string, latest: bigint): string {
     .replace(/("\w+Ms": ?)[\d.e-]+/g, '$1TIME')
     .replace(/^note: read .* in \d+ requests.*/gm, 'note: read COST')
     .replace(/(?<=database )[\d.]+ kB|[\d.]+ kB(?= of .*2\.1 GB| in use)/g, 'SIZE')
-    .replace(/That took \d+ requests/g, 'That took COST')
+    .replace(/(That|reading them) took \d+ requests/g, '$1 took COST')
     .replace(/"cost": \{\s*"requests"[^}]*\}/g, 'COST')
     .replace(/\beyJ[\w-]+/g, 'TOKEN')
     .replace(/((?:revision|resourceVersion)\W{1,4})(\d+)/gi, (all, name: string, value: string) =>

@@ -319,7 +319,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       return answer(params, token);
     };
     const focused = () => panel.page.evaluate(() => document.activeElement?.textContent.trim());
-    await panel.page.getByText('Estimate for another size').press('Enter');
+    await panel.page.getByText('Estimate for another cluster size').press('Enter');
     await panel.press('Measure');
     await expect.poll(focused).toBe('Stop measuring');
     measured();

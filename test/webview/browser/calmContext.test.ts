@@ -117,7 +117,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
       '1,450 checked (250 leftover keys fetched again for later pages)',
       'next LIST starts',
-      'asked for, not received',
+      'unfilled part of a request',
     ]);
     await takePictures(panel, 'legend');
   });

@@ -337,7 +337,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await open(withContext(served.fromCache));
       await firstPage(panel);
       await panel.button('Why?').click();
-      await panel.page.getByText('Estimate for another size').click();
+      await panel.page.getByText('Estimate for another cluster size').click();
       await panel.page.getByText('select Measure to sample').waitFor();
       await panel.settled();
       expect(await panel.button('Measure').isDisabled()).toBe(false);

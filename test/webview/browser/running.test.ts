@@ -220,7 +220,7 @@ describe.skipIf(noBrowser)('running a list', () => {
     await says('0 rows · stopped');
     await panel.button('List again').waitFor();
     panel.host.list = data.onePercent;
-    await panel.button('List all again').click();
+    await panel.button('Relist all pages').click();
     await says('100 rows · more may follow');
     expect(panel.host.tokens).toEqual([undefined, undefined]);
     expect(lists().map(({ follow }) => follow)).toEqual([false, true]);

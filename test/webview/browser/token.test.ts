@@ -84,7 +84,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.tab('Continue token').click();
     await hasRows(
       'Continues after web/pod-1',
-      'Revision 77',
+      'resourceVersion 77',
       'Validity Still valid on prod when checked at',
     );
     await says('"rv":77');
@@ -110,7 +110,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await open();
     await runAndShow();
     await panel.press('Next page');
-    await hasRows('Continues after web/pod-2', 'Revision 77', 'Validity Still valid');
+    await hasRows('Continues after web/pod-2', 'resourceVersion 77', 'Validity Still valid');
     await says('Token 2 of 2 so far');
     await panel.press('Earlier token');
     await panel.page.keyboard.press('Enter');
@@ -334,7 +334,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await lifetime.waitFor();
     await hasRows(
       'Continues after web/pod-1',
-      'Revision 77',
+      'resourceVersion 77',
       'Validity Still valid on prod when checked at',
     );
   });
@@ -345,7 +345,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     panel.host.notify('status', data.onDamagedSnapshot());
     await panel.settled();
     await runAndShow();
-    await hasRows('Revision 77');
+    await hasRows('resourceVersion 77');
     const validity = panel.page.getByRole('row', { name: 'Validity' });
     expect(await validity.innerText()).toContain('Expired on prod');
   });
@@ -362,7 +362,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   it.each([
     [
       encodeTokenFields('meta.k8s.io/v1', -1n, 'a'),
-      ['Continues at a', 'Revision Latest', 'Validity Never expires'],
+      ['Continues at a', 'resourceVersion Latest', 'Validity Never expires'],
     ],
     ['page-2', ['Not decoded It is not in the format of kube-apiserver.']],
   ])('describes the unusual token %s', async (token, rows) => {
@@ -380,7 +380,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await says('from history');
     await panel.tab('Continue token').click();
     await says('This run ended here.');
-    await hasRows('Continues after web/nginx-009900', 'Revision 84213');
+    await hasRows('Continues after web/nginx-009900', 'resourceVersion 84213');
   });
 
   it('says that a complete list has no token', async () => {

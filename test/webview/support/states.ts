@@ -47,7 +47,7 @@ const openExplain = async (panel: Panel): Promise<void> => {
 
 const openEstimate = async (panel: Panel): Promise<void> => {
   await openExplain(panel);
-  await panel.page.getByText('Estimate for another size').click();
+  await panel.page.getByText('Estimate for another cluster size').click();
 };
 
 const measured = async (panel: Panel): Promise<void> => {
@@ -499,7 +499,7 @@ export const states: readonly PageState[] = [
     reach: async (panel) => {
       await runToEnd(panel);
       await openEstimate(panel);
-      await panel.page.getByText('Figures, later pages and exceptions').click();
+      await panel.page.getByText('Cost per page, and when the server reads etcd').click();
       await panel.page.getByText('50,000 keys of about').waitFor();
     },
   },

@@ -158,7 +158,8 @@ function streamText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): 
   return `${etcdSent(run)} the keys as one stream of ${counted(chunks, 'chunk')}, so ${largest}.`;
 }
 
-const NEVER_STREAMS = 'Kubernetes never streams a list with both a limit and a selector.';
+const NEVER_STREAMS =
+  'A list with both a limit and a selector is read in pages, even from an etcd that can stream.';
 
 function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
   const hasLimit = Number(run.query.limit) > 0;

@@ -62,7 +62,7 @@ it('writes what the list takes from etcd, and our own reads', () => {
   collected.done(done({ total }));
   collected.etcdCost = { ...etcdCost, plan: servedPlan(exactLane({ keys: 6, requests: 2 })) };
   expect(resultsText([collected], at)).toContain(
-    'reads 6 keys from etcd in 2 requests.\nNot in these totals: 1 extra request (4.6 kB).',
+    'reads 6 keys from etcd in 2 requests.\nNot in these totals: 1 extra request (4.6 kB) to infer what etcd read.',
   );
 });
 

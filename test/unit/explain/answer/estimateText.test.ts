@@ -88,7 +88,7 @@ describe('an estimate from a sample', () => {
   it('says what was read, and how certain the result is', () => {
     const flat = text.replaceAll(/\s+/g, ' ');
     expect(flat).toContain(
-      '540 of 40,000 keys were read for this estimate. That took 30 requests,',
+      '540 of 40,000 keys were read for this estimate. Choosing and reading them took 30 requests,',
     );
     expect(flat).toContain(
       '2 of them cannot be read. A list that meets one fails, unless it skips them',

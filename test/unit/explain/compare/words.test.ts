@@ -9,7 +9,7 @@ it.each([
 ])(
   'marks the ways that Kubernetes lacks (selector: %s, to the end: %s)',
   (filtered, toTheEnd, ours) => {
-    const isMarked = (text: string): boolean => text.startsWith('not in Kubernetes');
+    const isMarked = (text: string): boolean => text.includes('Kubernetes does not');
     expect(wayNames.filter((way) => isMarked(describeWay(way, { filtered, toTheEnd })))).toEqual(
       ours,
     );

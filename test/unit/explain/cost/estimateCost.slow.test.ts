@@ -79,7 +79,7 @@ describe('the cost of a list', () => {
       etcd: 'reads nothing',
       server: 'scans all pods in its cache',
       client: 'gets all pods in one response; to apply the limit, leave out resourceVersion=0',
-      seats: 'up to 10 seats, one per 100 kB',
+      seats: 'up to 10 seats, one per 100 kB that the server expects to load',
     });
   });
 

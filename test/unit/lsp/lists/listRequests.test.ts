@@ -206,7 +206,7 @@ describe('a list', () => {
     [
       'a resource like no other',
       { resource: 'xylophones' },
-      '"xylophones"; the view LIST Explorer shows the resources of the open connection.',
+      '"xylophones"; to see the resources, expand the connection in the LIST Explorer side bar.',
     ],
     ['no resource', { resource: ' ' }, 'Choose a resource, such as pods.'],
     ['an empty prefix', { resource: '//' }, 'An empty prefix would read every key'],

@@ -71,6 +71,6 @@ it('says on its buttons that a run without a token lists again', () => {
   const run: Run = { ...freshRun('a', defaultQuery, false), phase: 'stopped' };
   const footer = Footer({ ...viewOf(run), shownTable: () => ({ rows: [], columns: [] }) });
   expect(textsIn(footer, 'NextPage')).toEqual(
-    expect.arrayContaining(['List again', 'List all again']),
+    expect.arrayContaining(['List again', 'Relist all pages']),
   );
 });

@@ -128,7 +128,9 @@ describe('inferred pages', () => {
       refetched: 300,
       steps: [100, 200, 400, 500, 100, 50],
     });
-    expect(runDetails(run).at(-1)?.[1]).toBe('Not in these totals: 3 extra requests (3.0 kB).');
+    expect(runDetails(run).at(-1)?.[1]).toBe(
+      'Not in these totals: 3 extra requests (3.0 kB) to infer what etcd read.',
+    );
   });
 
   it('are not drawn if one page lacks them', () => {

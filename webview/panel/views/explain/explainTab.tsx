@@ -85,7 +85,7 @@ export function ExplainTab(view: ViewProps): VNode {
       </p>
       {detailsFold(answer, isDrawnAbove)}
       <details class="explain-fold" ref={estimate}>
-        <summary>Estimate for another size, and the API server's steps</summary>
+        <summary>Estimate for another cluster size, and the API server's steps</summary>
         <EstimateView {...view} />
         <h2>The request</h2>
         <p class="quiet">{answer?.request}</p>
@@ -182,7 +182,7 @@ function detailsFold(answer: ExplainedList | null, isDrawnAbove: boolean): VNode
   const isEmpty = !hasFigures && cases === '' && toTheEnd.length + exceptions.length === 0;
   return (
     <details class="explain-fold" hidden={isEmpty}>
-      <summary>Figures, later pages and exceptions</summary>
+      <summary>Cost per page, and when the server reads etcd</summary>
       {cases !== '' && <p>{cases}</p>}
       {hasFigures && <p class="quiet">{basis}</p>}
       {hasFigures && answer && <FiguresTable {...answer.summary} hasOwnRow={!isDrawnAbove} />}

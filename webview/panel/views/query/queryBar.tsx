@@ -133,7 +133,7 @@ export function QueryBar(view: ViewProps): VNode {
             type="button"
             id="more-button"
             class="menu-button more-button"
-            title="More options, details, Pin and history"
+            title="More options and actions"
             aria-label="More"
             aria-expanded={state.moreOpen}
             aria-controls="more"
@@ -284,7 +284,10 @@ function MoreOptions({ showsFields, showsContains, onToggle, ...view }: MoreOpti
         />
       </Labelled>
       {textField(view, 'resourceVersion', 'resourceVersion', 'latest')}
-      <Labelled text="resourceVersionMatch">
+      <Labelled
+        text="resourceVersionMatch"
+        hint="Whether to read at exactly that resourceVersion, or at any that is not older"
+      >
         <Dropdown
           id="resourceVersionMatch"
           label="resourceVersionMatch"
@@ -344,6 +347,7 @@ function RunActions({ state, controller }: ViewProps): VNode {
     <div class="run-actions" hidden={!run || run.failure !== null}>
       <MenuButton
         id="details"
+        title="Show more figures of this run"
         aria-expanded={detailsOpen}
         onClick={closingMore(controller, toggleDetails)}
       >

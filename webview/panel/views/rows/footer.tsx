@@ -103,7 +103,7 @@ export function Footer({ state, controller, shownTable }: FooterProps): VNode | 
           <NextPage controller={controller} disabled={isLast} listsAgain={listsAgain} />
         )}
         <Button disabled={!mayFetchAll} onClick={() => void controller.lists.fetchAllPages()}>
-          {listsAgain ? 'List all again' : 'Fetch all pages'}
+          {listsAgain ? 'Relist all pages' : 'Fetch all pages'}
         </Button>
         <Menu text="Copy" side="above at-end" entries={copyEntries} />
         <Menu text="Export" side="above at-end" entries={exportEntries} />

@@ -192,6 +192,7 @@ export class GridColumns {
       const others = shown.filter((each) => each !== id);
       return {
         text: title,
+        ...(id === 'version' && { detail: 'resourceVersion' }),
         checked: isShown,
         isCheckbox: true,
         act: () => {

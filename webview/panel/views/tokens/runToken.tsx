@@ -46,7 +46,7 @@ function answerRows(answer: RunTokenAnswer | null, run: Run): Fact[] {
   const { where, key } = tokenPosition(start);
   return [
     [`Continues ${where}`, key],
-    ['Revision', resourceVersion.startsWith('-') ? 'Latest' : resourceVersion],
+    ['resourceVersion', resourceVersion.startsWith('-') ? 'Latest' : resourceVersion],
     originRow(start),
     ['Validity', validityText(answer.facts, run)],
   ];
