@@ -270,6 +270,17 @@ describe('what was not compared', () => {
     await shows('orders.yaml');
   });
 
+  it('blames no build for a workload without containers', async () => {
+    const { open, lenses } = await editor(SHOP);
+    const spec = { selector: { matchLabels: { app: 'orders' } } };
+    await open('orders.yaml', { ...orders(), spec });
+    await expect
+      .poll(() => lenses('orders.yaml'))
+      .toContain(
+        'Not compared with prod: a workload in this file has no containers or no labels, so it might be a patch',
+      );
+  });
+
   it('names unread Namespaces only above an object that selects them', async () => {
     const { open, lenses } = await editor(SHOP, { failures: { namespaces: 403 } });
     const from = [{ namespaceSelector: { matchLabels: { team: 'web' } } }];

@@ -68,7 +68,8 @@ export function lintCluster(
       const { view, entries } = check;
       const notCompared = [...files.notCompared]
         .filter(([file]) => isReported?.(file))
-        .map(([file, reason]) => ({ file, reason }));
+        // The JSON has one value for a build and for what may be its patch.
+        .map(([file, why]) => ({ file, reason: why === 'fragment' ? ('overlay' as const) : why }));
       const { cluster: name, unread, refusedNamespaces } = reader.stored;
       const undecided = view.undecided(subject);
       const notChecked = unread.map(({ resource, namespace, reason }) => ({

@@ -114,7 +114,10 @@ export interface ClusterReport {
   readonly refusedNamespaces: readonly string[];
   /** Number of selectors that match nothing that was read, but may match what was not. */
   readonly undecided: number;
-  readonly notCompared: readonly { readonly file: string; readonly reason: Uncertainty }[];
+  readonly notCompared: readonly {
+    readonly file: string;
+    readonly reason: Exclude<Uncertainty, 'fragment'>;
+  }[];
 }
 
 /** What `--base` has compared. */

@@ -120,6 +120,7 @@ function linkTo(object: ObjectSummary, storedIn: StoredIn): string {
 
 const WHY_NOT_COMPARED: Readonly<Record<Uncertainty, string>> = {
   overlay: 'a build changes this file',
+  fragment: 'a workload in this file has no containers or no labels, so it might be a patch',
   duplicate: 'another file has the same object',
   template: 'a template decides what is applied',
   namespace: 'an object names no namespace',
