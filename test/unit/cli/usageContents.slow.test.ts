@@ -301,6 +301,18 @@ describe('on etcd', () => {
     expect(await usage.text('overview --anonymize -o json')).not.toMatch(/acme|crates/);
   });
 
+  it("keeps another object's finalizer off the card about large objects", async () => {
+    const large = many(6, (i) =>
+      object('ConfigMap', `${'abcdef'[i]}`, {}, { data: { a: text(900) } }),
+    );
+    const held = object('ConfigMap', 'held', heldBy('a.example/guard'));
+    const usage = await onEtcdWith([...large, held].map(stored));
+    const { findings, verdict } = await usage.json('usage');
+    expect(JSON.stringify(findings)).toMatch(/large configmaps/i);
+    expect(JSON.stringify(findings)).not.toContain('a.example/guard');
+    expect(verdict.sentences).toContain('It has the finalizer a.example/guard.');
+  });
+
   it('counts the resources beyond the third whose objects are held', async () => {
     const held = ['as', 'bs', 'cs', 'ds', 'es'].flatMap((name) =>
       custom(name, heldBy('a.example/b')),
