@@ -46,7 +46,7 @@ function yourWorkText(plan: CostPlan): string {
   const lane = plan.yours?.lane;
   if (lane?.is === 'unknown') return lane.why === 'otherEtcd' ? 'reads another etcd' : '';
   if (lane === undefined) return '';
-  if (lane.is === 'eitherOr' && lane.on === 'version') return 'depends on the version';
+  if (lane.is === 'eitherOr' && lane.on === 'version') return 'cost depends on its version';
 
   const keys = `${keysLabel(plan, lane)} from etcd`;
   if (!isKnown(lane)) return casesOf(lane).some(isKnown) ? keys : '';

@@ -166,7 +166,7 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
     .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
     .map(({ name }) => volumeNamed(name));
   const suspended = entries.filter(({ changes }) => changes.includes('suspended'));
-  const blindSpot = mayLoseDisks(recovery) ? ' We cannot see who uses the disks now.' : '';
+  const blindSpot = mayLoseDisks(recovery) ? ' We cannot see who uses the disks (step 1) now.' : '';
   const lines = backupTime === undefined ? [] : [asSentence(backupTime) + blindSpot];
   if (search.replacedAt !== undefined) {
     lines.push(

@@ -176,8 +176,9 @@ function wrongFigures(
 function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
   for (const name of FIGURES) {
     const [leader] = leadersOf(counted.map((work) => work[name]));
-    const ranking = new RegExp(`^Most ${name}.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
-    const named = ranking.matchAll(/(?:: line|could lines?) (\d)/g);
+    const ranking =
+      new RegExp(`^Most (?:objects )?${name}.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
+    const named = ranking.matchAll(/: lines? (\d)/g);
     const mayLead = Array.from(named, ([, line]) => Number(line));
     if (leader === undefined) expect.soft(ranking).toMatch(/^$|not certain/);
     else expect.soft(mayLead, text).toContain(leader);

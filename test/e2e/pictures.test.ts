@@ -249,7 +249,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await code.panelFrame('Audit log: demo sample');
     await code.palette('View: Close Editors in Other Groups');
     const page = await code.panelFrame('Audit log: demo sample');
-    await page.getByText('Counts and sizes are from demo').waitFor();
+    await page.getByText('Object counts and sizes are from demo').waitFor();
     await crop(code, 'audit', [tabs(code), page.getByText('in steps of 30 s').first()], 6);
   });
 

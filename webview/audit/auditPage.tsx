@@ -32,7 +32,11 @@ export function AuditPage(page: AuditPageProps & { readonly isSaved?: boolean })
     <>
       {report.total.requests > 0 && (
         <button
-          title="A log has no object counts or sizes. Reading them from its cluster improves the estimates."
+          title={
+            report.cluster === null
+              ? 'A log has no object counts or sizes. Reading them from its cluster improves the estimates.'
+              : 'Estimate from the log alone, for example if the sizes are from the wrong cluster.'
+          }
           onClick={() => send({ kind: report.cluster === null ? 'addSizes' : 'removeSizes' })}
         >
           {report.cluster === null ? 'Add object sizes…' : 'Remove object sizes'}

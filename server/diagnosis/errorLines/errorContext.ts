@@ -107,7 +107,7 @@ export function informerText(lines: readonly string[]): string {
   const named = someNames(
     kinds.filter((kind) => !/^(?:Unstructured|PartialObjectMetadata)$/.test(kind ?? '')),
   );
-  return `The informer${named && ` (${named})`} tries again. If the line repeats, it is stuck, and its cache is empty or stale.`;
+  return `The informer${named && ` for ${named} objects`} tries again. If the line repeats, it is stuck, and its cache is empty or stale.`;
 }
 
 /** The latest sizes that etcd or k3s logged. k3s compares what is in use with the file, not the quota. */

@@ -131,7 +131,7 @@ function legendOf(queries: readonly QueryCostRow[], headers: readonly string[]):
   }
 
   const versions = versionRangesOf(queries.map(({ plan }) => plan?.yours?.lane)).at(-1);
-  const server = `Your API server${versions?.from ? ` ${versionsText(versions)}` : ''}`;
+  const server = `Your API server${versions?.from ? `, as it works ${versionsText(versions)}` : ''}`;
   const hasRun = queries.some(ownLane);
   const work = [];
   if (has('KEYS')) {

@@ -61,7 +61,7 @@ export function keepDisks(
   const others = terminating.filter((name) => isNamespaceName(name) && !covered.includes(name));
   items.push(
     'NotFound or "no name was specified" can mean a wrong context, or that a volume is already deleted.',
-    'Repeat this step for each other namespace in which something was deleted, or that shares a disk.',
+    'Repeat this step for each other namespace in which something was deleted, or that shares a disk (its PV points to the same storage).',
     labelled(
       'Include these terminating namespaces (we did not search for others)',
       others.join(', '),

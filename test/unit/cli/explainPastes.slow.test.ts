@@ -156,7 +156,7 @@ describe('an error and its context', () => {
 
   it('names the account, the resource and the informer', async () => {
     expect(await explain(DENIED)).toMatch(
-      /^[^.]*marsh:heron cannot list nests.birds.example in the namespace marsh\. .* The informer \(Nest\) tries again/,
+      /^[^.]*marsh:heron cannot list nests.birds.example in the namespace marsh\. .* The informer for Nest objects tries again/,
     );
   });
 

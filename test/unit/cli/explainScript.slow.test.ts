@@ -226,7 +226,9 @@ describe('explain SCRIPT', () => {
   it('names the most scans if no list reads etcd', async () => {
     const lines = ['kubectl get pods -A', 'kubectl get pod a'];
     const { stdout } = await explain(lines, '--keys=20', '--kubernetes-version=1.34');
-    expect(stdout).toContain('No priced list reads etcd. Most scanned: line 1, pods, 20 scanned');
+    expect(stdout).toContain(
+      'No priced list reads etcd. Most objects scanned: line 1, pods, 20 scanned',
+    );
   });
 
   it('names describe under the headline, or above a single answer', async () => {
@@ -440,7 +442,7 @@ it('ranks the list that returns more first, if two scan as much', async () => {
     'while true; do kubectl get pods -A; done',
   ];
   const { stdout } = await explain(lines, '--keys=3000', '--kubernetes-version=1.38');
-  expect(stdout).toMatch(/Most scanned: line 2,/);
+  expect(stdout).toMatch(/Most objects scanned: line 2,/);
   expect(stdout).toContain('a selector has a variable, so the rows are not counted');
 });
 

@@ -166,7 +166,9 @@ describe('the summary', () => {
         { ...recoveryOf(each), backupTime: 'it is from noon' },
         { ...ADVICE, verbose: false },
       );
-    expect(ofBackup([web])).toContain('  It is from noon. We cannot see who uses the disks now.');
+    expect(ofBackup([web])).toContain(
+      '  It is from noon. We cannot see who uses the disks (step 1) now.',
+    );
     expect(ofBackup(maps(1))).toContain('  It is from noon.');
   });
 

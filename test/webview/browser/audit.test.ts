@@ -465,7 +465,7 @@ describe.skipIf(noBrowser)('the audit page', () => {
     const { page, show, sent } = await open();
     await button(page, 'Add object sizes…').click();
     await show(auditReport(finishedAudit(), { cluster: 'prod' }));
-    await page.getByText('Counts and sizes are from prod').waitFor();
+    await page.getByText('Object counts and sizes are from prod').waitFor();
     await button(page, 'Remove object sizes').click();
     expect(await sent()).toEqual(['ready', 'addSizes', 'removeSizes']);
   });

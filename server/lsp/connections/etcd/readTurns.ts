@@ -24,7 +24,9 @@ export class ReadTurns {
     );
     return reads.length === 0
       ? []
-      : [`The counters include this window's own reads for completion: ${reads.join(', ')}.`];
+      : [
+          `The counters include the lists that this VS Code window sent for autocomplete: ${reads.join(', ')}.`,
+        ];
   }
 
   list<T>(run: () => Promise<T>, signal: AbortSignal): Promise<T> {

@@ -27,7 +27,7 @@ it("links a leader to its explanation, and a row's first two cells to its query"
   const page = await documents.open(uri, '');
   const explains = { uri, version: 3, index: 0 };
   const shows = { uri, line: 12 };
-  page.show('Most scanned: line 12\nLINE  RESOURCE  STATE\n  12  events    done', [
+  page.show('Most objects scanned: line 12\nLINE  RESOURCE  STATE\n  12  events    done', [
     { row: 0, explains },
     { row: 2, shows },
   ]);

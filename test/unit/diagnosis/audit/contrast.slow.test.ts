@@ -356,7 +356,10 @@ describe('a stated error', () => {
 
   it('leaves the speed not healthy if the requests fail only after seconds', async () => {
     const { health } = await reportOn([...cluster(), timedOut]);
-    expect(health[0]).toEqual({ status: 'trouble', text: 'latency 4.0 ms, but 7.0 s for some' });
+    expect(health[0]).toEqual({
+      status: 'trouble',
+      text: 'latency 4.0 ms, but 7.0 s for some requests',
+    });
   });
 
   it('comes before a guess about the same time, in one incident', async () => {

@@ -32,7 +32,7 @@ describe('the health line', () => {
     const readers = ['t', 'u', 'v', 'w', 'x', 'y', 'z'].map((name) => reader(name, slowMs(300)));
     expect((await reportOn(...readers)).health[0]).toEqual({
       status: 'trouble',
-      text: expect.stringMatching(/but 300 ms for some$/) as string,
+      text: expect.stringMatching(/but 300 ms for some requests$/) as string,
     });
   });
 

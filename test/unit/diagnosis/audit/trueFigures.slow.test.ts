@@ -241,7 +241,7 @@ describe('the time of slow answers', () => {
     expect(findings[0]?.figures[0]).toBe('slow answers took 4.0 s on average');
     expect(findings[0]?.summary).toContain('take 4.0 s, 400 times as long as usual');
     expect(episodes[0]?.effect).toBe('latency 4.0 s');
-    expect(health[0]?.text).toBe('latency 10 ms, but 4.0 s for some');
+    expect(health[0]?.text).toBe('latency 10 ms, but 4.0 s for some requests');
   });
 
   it('leaves out slow requests for a resource that the card does not name', async () => {
@@ -258,7 +258,7 @@ describe('the time of slow answers', () => {
     );
     expect(findings[0]?.summary).toContain('writes of secrets take 2.0 s, 130 times as long');
     expect(episodes[0]?.effect).toBe('latency 2.0 s');
-    expect(health[0]?.text).toContain('but 2.0 s for some');
+    expect(health[0]?.text).toContain('but 2.0 s for some requests');
   });
 
   it('is called an average, beside the count', async () => {
