@@ -95,7 +95,7 @@ it.each([
   ],
   ['API server: no keys from etcd', costing(exactLane({ keys: 0 }))],
   ['API server: 0 or 9 keys from etcd', costing({ is: 'eitherOr', on: 'recentWrite', cases })],
-  ['API server: depends on the version', costing({ is: 'eitherOr', on: 'version', cases })],
+  ['API server: cost depends on its version', costing({ is: 'eitherOr', on: 'version', cases })],
 ])('begins the lens with "%s"', (start, cost) => {
   const run = { at, connection: 1, total, etcdCost: cost };
   expect(receiptText(run, at)).toBe(`${start} · 2 rows · 4.6 kB · 45 ms · 18:31`);
