@@ -191,7 +191,8 @@ export const usageOfNamespace: Shape = {
   largestObjects: [{ ...storedObject, bytes: 'number', largestField: 'object|null' }],
   families: [
     {
-      ...each('number', 'objects withoutOwner finished'),
+      objects: 'number',
+      ...each('number|null', 'withoutOwner finished'),
       bytes: 'number|null',
       writer: 'string|null',
       largestField: 'object|null',

@@ -7,12 +7,12 @@ export type Coverage = Readonly<Record<SelectorState, number>>;
 
 /** Says how many selectors match; empty if there are none. `lister` is the flag or command that lists the others. */
 export function coverageText(coverage: Coverage, lister?: string): string {
-  const { matched, withFinding } = coverage;
+  const { matched, formOnly, notChecked } = coverage;
   const all = Object.values(coverage).reduce((total, count) => total + count, 0);
   if (all === 0) return '';
 
   const verb = matched === 1 || all === 1 ? 'matches' : 'match';
-  const undecided = all - matched - withFinding;
+  const undecided = formOnly + notChecked;
   const doubt =
     undecided > 0 ? `, including ${thousands(undecided)} that lint could not judge` : '';
   const others = lister && matched < all ? `; ${lister} lists the rest${doubt}` : '';

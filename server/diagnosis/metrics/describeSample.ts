@@ -118,7 +118,7 @@ export function sampleText(sample: RequestSample | undefined): string {
 /** Says why the report may not name the client, and what would name it. */
 export function sampleLimits(sample: RequestSample | undefined): string {
   if (sample === undefined) {
-    return 'Counters do not name the client. An audit log does, and "etcd-list metrics" with --context and --interval often does.';
+    return 'Counters do not name the client. An audit log does, and measuring the cluster over an interval often does.';
   }
 
   if (sample.samples > 0) {

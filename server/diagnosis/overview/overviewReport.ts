@@ -119,7 +119,7 @@ function serverOverview(reading: ServerReading): Overview {
 function missingText({ namespace, serverUsage }: ServerReading): string {
   const unknown = serverUsage === undefined ? 'load and storage are' : 'load is';
   const where = namespace === undefined ? 'a namespace that it may read' : `namespace ${namespace}`;
-  return `This account may not read the cluster's metrics, so its ${unknown} not shown. You can still run a list, such as "etcd-list get pods", in ${where}.`;
+  return `This account may not read the cluster's metrics, so its ${unknown} not shown. You can still list objects with this tool in ${where}, and see what that costs.`;
 }
 
 function reportOn(scrapes: LiveScrapes): MetricsReport {

@@ -68,7 +68,7 @@ const USAGE: Gap[] = [
   MEMBERS,
   {
     request: /^Range (?:\\0|\/app|\/registry0)/,
-    says: /keys outside Kubernetes' prefix could not be read/,
+    says: /keys outside the storage root could not be read/,
   },
 ];
 const REPORT = { shows: /pods/, gaps: USAGE, allClear: /Nothing stands out\./ };

@@ -84,7 +84,7 @@ it.each([
   [{ lacksAlarms: true }, /^A member's size or alarms could not be read, and no single cause/],
   [
     { isOutsideUnread: true },
-    /^The keys outside Kubernetes' prefix could not be read, and no single/,
+    /^The keys outside the storage root could not be read, and no single/,
   ],
 ])('leads with an all-clear only if no read failed: %j', (rest, lead) => {
   expect(judgeEtcd(etcdUsage([], rest)).sentences[0]).toMatch(lead);

@@ -166,7 +166,7 @@ it('states the condition for later pages, and never ranks a list of another etcd
   const walk = row(2, 'pods', eitherOr(40));
   const elsewhere = row(3, 'events', onServer({ is: 'unknown', why: 'otherEtcd', message: 'URL' }));
   expect(leaders(walk, elsewhere).slice(-2)).toEqual([
-    `For line 2, "A or B" means A if the watch cache has the list's revision, and B if etcd must answer.`,
+    `For line 2, the cost depends on whether the watch cache still has the list's revision. If not, etcd answers.`,
     'In another etcd (URL), so not compared: line 3',
   ]);
 });
