@@ -180,9 +180,7 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
     labelled('These ServiceAccount tokens stop working', list(entries.filter(isLostToken))),
   );
   if (plan.hasHelmRelease) {
-    lines.push(
-      'The next upgrade with Helm 4 needs --server-side=false (see docs/backups.md in the manual).',
-    );
+    lines.push('The next upgrade with Helm 4 needs --server-side=false.');
   }
 
   lines.push(

@@ -135,8 +135,9 @@ interface Summary {
   readonly keepDisks: string[];
 }
 
+/** Leaves out the command for a StatefulSet that the user has to name. */
 const printedCommands = (text: string): string[] =>
-  text.match(/(?<=^ +)kubectl --context CONTEXT .*/gm) ?? [];
+  text.match(/(?<=^ +)kubectl --context CONTEXT (?!patch statefulset\/NAME ).*/gm) ?? [];
 
 async function summarize(args: string, exitCode = 0): Promise<Summary> {
   const { stderr, code } = await shell(`etcd-list recover ${args} --show-secrets > FILE`);
@@ -505,7 +506,7 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     await kubectl('delete namespace north south --wait=false');
     await save('both.db');
     const { text, steps, keepDisks } = await summarize('-n north --snapshot both.db');
-    const others = /(?<=search for others\): ).*/.exec(text)?.[0].split(', ') ?? [];
+    const others = /(?<=which were being deleted: ).*/.exec(text)?.[0].split(', ') ?? [];
     const repeated = others.map((name) => keepDisks[0]!.replace("'north'", `'${name}'`));
     const letDeletionEnd = (): Promise<unknown> =>
       inBoth(async (name) => {

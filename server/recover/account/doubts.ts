@@ -88,7 +88,7 @@ function printCommands(objects: OtherDeletions['objects'], options: AccountOptio
   const shown = options.verbose ? batches : batches.slice(0, MAX_NAMED);
   const rest = batches.slice(shown.length).flatMap(({ members }) => members);
   return [
-    'To get them back, print them and follow each summary:',
+    'To get them back, run each command below, and follow the steps that it prints:',
     ...shown.map((batch) => printBatch(batch, options)),
     rest.length > 0
       ? `These commands leave out ${counted(rest.length, 'object')}. ${options.nameAll ?? ''}`.trim()

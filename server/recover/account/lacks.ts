@@ -74,7 +74,7 @@ function extraFiles({ plan, search }: Recovery, options: AccountOptions): Item[]
   if (commands.size === 0) return [];
 
   return [
-    'Pods start without these policies or settings until you create them too. Print them into their own files, and follow each summary:',
+    'Pods start without these policies or settings until you create them too. Run each command below, and follow the steps that it prints:',
     ...commands.values(),
   ];
 }

@@ -13,11 +13,12 @@ const KUBECTL = 'kubectl --context CONTEXT';
 
 // The patches are YAML, since Windows shells cannot pass on the double quotes of JSON.
 const RETAIN = 'spec: {persistentVolumeReclaimPolicy: Retain}';
+const STOP = 'spec: {replicas: 0, persistentVolumeClaimRetentionPolicy: {whenScaled: Retain}}';
 const DELETION_COLUMNS =
   'custom-columns=KIND:.kind,NAME:.metadata.name,DELETED:.metadata.deletionTimestamp';
 
 const OLD_LABELS =
-  'If the namespace was created again, first put back its labels (see docs/backups.md in the manual).';
+  'If the namespace was created again, first put back its labels and annotations: copy them from the file with "kubectl edit". Otherwise its Pods might start without Pod Security.';
 
 const KEPT_CONTENT =
   'An object that already exists keeps its content, even if someone else made it.';
@@ -63,7 +64,7 @@ export function keepDisks(
     'NotFound or "no name was specified" can mean a wrong context, or that a volume is already deleted.',
     'Repeat this step for each other namespace in which something was deleted, or that shares a disk (its PV points to the same storage).',
     labelled(
-      'Include these terminating namespaces (we did not search for others)',
+      'Repeat this step at least for these namespaces, which were being deleted',
       others.join(', '),
     ),
     'Pause Argo CD, Flux or whatever else deploys there. It would make new PVCs, with empty disks.',
@@ -130,7 +131,7 @@ export function chooseStep(namesakes: readonly Namesake[], options: AccountOptio
   });
   return {
     number: STEP.print,
-    heading: 'Print the one that you want, and follow its summary',
+    heading: 'Print the one that you want, and follow the steps that its command prints',
     items,
   };
 }
@@ -184,7 +185,8 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
 
 const revisionStep = (revision: number, options: AccountOptions): Step => ({
   number: STEP.print,
-  heading: 'Print a new file with the missing objects, and follow its summary instead',
+  heading:
+    'Print a new file with the missing objects, and follow the steps that this command prints instead',
   items: [recoverIntoNewFile(options.query, revision, options)],
 });
 
@@ -198,6 +200,7 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
     return { number: STEP.wait, heading: 'Wait until nothing has a DELETED time', items };
   }
 
+  const namespace = namespaces.length > 1 ? 'NAMESPACE' : namespaces[0];
   return {
     number: STEP.wait,
     heading:
@@ -205,7 +208,8 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
     items: [
       ...items,
       getClaims(namespaces),
-      'Do not delete a Pod that uses a Terminating PVC: a StatefulSet would take a new, empty disk. To end the wait, stop the workload as step 3 of docs/backups.md in the manual shows. Do not use "kubectl scale" on a StatefulSet: that can delete its other PVCs.',
+      'Do not delete a Pod that uses a Terminating PVC, unless it has finished or belongs to no workload: a StatefulSet would take a new, empty disk. To end the wait, stop the workload until you have done step 6. Scale a Deployment to 0. On a StatefulSet, "kubectl scale" can delete its other PVCs, so run this instead:',
+      kubectl('patch', 'statefulset/NAME', `--namespace=${namespace}`, '-p', STOP),
     ],
   };
 }

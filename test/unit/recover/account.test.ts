@@ -81,6 +81,9 @@ const deleted = (
 const KUBECTL = '  kubectl --context CONTEXT';
 const CREATE = `${KUBECTL} create -f FILE`;
 const RETAIN = programWord('spec: {persistentVolumeReclaimPolicy: Retain}');
+const STOP = programWord(
+  'spec: {replicas: 0, persistentVolumeClaimRetentionPolicy: {whenScaled: Retain}}',
+);
 const FREE = programWord(
   "[{op: test, path: /status/phase, value: Released}, {op: test, path: /spec/claimRef/namespace, value: 'shop'}, {op: remove, path: /spec/claimRef/uid}]",
 );
@@ -121,7 +124,10 @@ describe('the summary', () => {
       expect.stringMatching(/get -f FILE --ignore-not-found .*DELETED:.metadata.deletionTimestamp/),
       `${KUBECTL} get namespace/shop`,
       `${KUBECTL} get pvc --namespace=shop`,
-      expect.stringMatching(/Do not delete a Pod that uses a Terminating PVC.*docs\/backups.md/),
+      expect.stringMatching(
+        /Do not delete a Pod that uses a Terminating PVC.*can delete its other PVCs/,
+      ),
+      `${KUBECTL} patch statefulset/NAME --namespace=shop -p ${STOP}`,
       expect.stringMatching(/^4\. Free/),
       `${KUBECTL} patch pv/a pv/b --type=json -p ${FREE}`,
       '5. Create the objects. AlreadyExists is normal for a volume that you kept:',
@@ -150,13 +156,15 @@ describe('the summary', () => {
 
   it('names the terminating namespaces that have no command, if their names are valid', () => {
     const terminatingNamespaces = ['bank', 'shop', "x'$(y)", 'zoo'];
-    expect(text([web], { terminatingNamespaces })).toContain('search for others): bank, zoo\n');
+    expect(text([web], { terminatingNamespaces })).toContain(
+      'which were being deleted: bank, zoo\n',
+    );
     expect(text([web], { terminatingNamespaces: ['shop'] })).not.toContain(
-      'terminating namespaces',
+      'which were being deleted',
     );
     const many = ['a', 'b', 'c', 'shop'].map((namespace) => ({ ...web, namespace }));
     expect(text(many, { terminatingNamespaces })).toContain(
-      'search for others): bank, shop, zoo\n',
+      'which were being deleted: bank, shop, zoo\n',
     );
   });
 
@@ -551,7 +559,7 @@ describe('the commands', () => {
     ],
     ['a definition', [found('CustomResourceDefinition', 'a', {}, definition)], ['NAMESPACE']],
   ])('never patch all volumes for %s', (_, objects, namespaces) => {
-    const patches = commands(objects).filter((line) => line.includes(' patch '));
+    const patches = commands(objects).filter((line) => line.includes(' patch pv'));
     expect(patches).toEqual(namespaces.map(retainIn));
     expect(text(objects).includes('For NAMESPACE, write')).toBe(namespaces.includes('NAMESPACE'));
   });
@@ -559,7 +567,7 @@ describe('the commands', () => {
   it('name 500 volumes on one line', () => {
     const volumes = Array.from({ length: 500 }, (_, i) => volume(`disk-${i}`, 'Delete'));
     const counts = commands(volumes).map((line) => line.split(' pv/').length - 1);
-    expect(counts).toEqual([0, 500, 0, 0, 0, 500, 0, 0, 0]);
+    expect(counts).toEqual([0, 500, 0, 0, 0, 0, 500, 0, 0, 0]);
   });
 
   it('free only the volumes of the file', () => {
@@ -607,7 +615,7 @@ describe('the commands', () => {
     ],
   ])('wait for %s', (_, objects, search, operands) => {
     const waits = operands.map((each) => `${KUBECTL} get ${each}`);
-    const all = commands(objects, search);
+    const all = commands(objects, search).filter((line) => !line.includes(STOP));
     const first = all.findIndex((line) => line.includes('--ignore-not-found'));
     expect(all.slice(first + 1, all.indexOf(CREATE))).toEqual(waits);
   });

@@ -336,6 +336,6 @@ it('names the other namespaces that are terminating now, also for an earlier rev
   const revision = BigInt(await web());
   for (const name of ['bank', 'shop', 'zoo']) await mark(`namespaces/${name}`);
   for (const query of [{}, WEB, { revision }]) {
-    expect((await run(query)).text).toContain('search for others): bank, zoo Pause');
+    expect((await run(query)).text).toContain('which were being deleted: bank, zoo Pause');
   }
 });
