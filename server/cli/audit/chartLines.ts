@@ -62,7 +62,8 @@ export function chartLines(
     if (program === undefined || program[measure] === 0) return [];
 
     const title = measureTitle(measure, audit).toLowerCase();
-    const name = elideMiddle(cellText(program.name), MAX_LABEL_WIDTH - title.length);
+    const client = program.name === 'kube-apiserver' ? 'kube-apiserver as a client' : program.name;
+    const name = elideMiddle(cellText(client), MAX_LABEL_WIDTH - title.length);
     return [line(program.buckets[measure], `${name}: ${title}`)];
   });
   const [first] = findings;

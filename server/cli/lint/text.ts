@@ -154,8 +154,11 @@ export function lintSummary(report: LintReport, isVerbose: boolean): string {
     ...(report.excluded > 0 ? [`${counted(report.excluded, 'file')} excluded`] : []),
     ...(report.cluster?.isDamaged ? ['but the snapshot is damaged'] : []),
   ];
-  const noun = report.cluster && fileCount(files) === 0 ? 'stored object' : 'file';
+  const checked =
+    report.cluster && fileCount(files) === 0
+      ? `${counted(files.length, 'stored object')} with selectors`
+      : counted(files.length, 'file');
   const where = report.cluster?.namespace ? ` in namespace ${report.cluster.namespace}` : '';
   const ofCharts = charts === undefined ? '' : `${counted(charts.length, 'chart')}, `;
-  return `${ofCharts}${counted(files.length, noun)}${where}, ${counted(selectors, 'selector')}: ${found.join(', ')}${coverage && `. ${coverage}`}`;
+  return `${ofCharts}${checked}${where}, ${counted(selectors, 'selector')}: ${found.join(', ')}${coverage && `. ${coverage}`}`;
 }

@@ -15,7 +15,7 @@ export const CLIENT_REASONS: readonly Reason[] = [
       /continue (?:parameter|token) (?:is |was |has )?(?:too old|expired)|expired continue token/i,
     title: () => 'the continue token expired before the list finished',
     meaning:
-      'After 410 Gone, the client starts again, or lists without pages. A token in the error can also continue at the latest revision, but the list is then inconsistent.',
+      'After 410 Gone, the client has to start the list again, or list without pages. The body of the response can also have a new token that continues at the latest revision, but the list is then inconsistent.',
     advice: 'Use larger pages, and fetch all of them before working on the objects.',
   },
   {

@@ -55,7 +55,7 @@ export function receiptLines(
 
   const revision = revisionText(total) || 'no revision';
   figures.push(bytesText(bytes), duration(durationMs), revision);
-  if (total.streamed) figures.push('streamed from etcd');
+  if (total.streamed) figures.push('read as a stream');
   lines.push(isBrief && isDrawn ? revision : joined(figures));
 
   const ownReads = isBrief && !total.samples ? '' : describeOwnReads(total);

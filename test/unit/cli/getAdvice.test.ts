@@ -46,7 +46,7 @@ async function formatNotes(line: string, source?: string, input = ''): Promise<s
 }
 
 describe('the note on another format', () => {
-  const COLUMNS = 'add -o kubectl to get READY, STATUS, RESTARTS in a pipe';
+  const COLUMNS = 'add -o kubectl to get READY, STATUS, RESTARTS when the output is not a terminal';
   const VALUES = 'add -o yaml to see the values';
   const ENCRYPTED = `${VALUES} (encrypted ones need --encryption-config), or --show-storage to see which key encrypts them`;
 

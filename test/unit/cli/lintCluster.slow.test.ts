@@ -72,7 +72,7 @@ describe('the stored objects', () => {
     ]);
     expect(code).toBe(0);
     expect(stderr).toMatch(/^Read 5 objects \(1 Pod, .*\) from prod in 11 lists\.$/m);
-    expect(stderr).toContain('2 stored objects in namespace shop');
+    expect(stderr).toContain('2 stored objects with selectors in namespace shop');
   });
 
   it('cause no list of Pods while every selector matches a template, and never one of Secrets', async () => {
