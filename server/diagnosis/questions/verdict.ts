@@ -59,6 +59,6 @@ export function quietVerdict(
   }
 
   const why = openChecks && blindSpots.every(({ isMinor }) => isMinor) ? ` (${openChecks})` : '';
-  const doubt = `This is not enough to say that all is well${why}, or to single out any of ${what}.`;
+  const doubt = `No cause of trouble was found in ${what}, but the data is not enough to say that all is well${why}.`;
   return paragraph(doubt, ...spots, largest);
 }

@@ -147,7 +147,9 @@ describe.skipIf(noBrowser)('the metrics page', () => {
 
   it('shows no bar for a quiet cluster until the user unfolds them', async () => {
     const { page } = await open(reportOf(quiet));
-    expect(await page.getByRole('status').innerText()).toMatch(/ single out any of 6 requests\./);
+    expect(await page.getByRole('status').innerText()).toMatch(
+      /No cause of trouble was found in 6 requests, but /,
+    );
     await page.getByText(/^1 API server, read from/).waitFor();
     expect(await page.locator('.bar:visible').count()).toBe(0);
     await unfold(page);

@@ -129,7 +129,9 @@ export function describeMismatch(
 ): string {
   const asked = labelSelectorOf([unmet]).toString();
   const has = labels.has(key) ? `${key}=${labels.get(key)}` : `no label ${key}`;
-  const immutable = isReplicationController ? '' : ' An installed selector cannot change.';
+  const immutable = isReplicationController
+    ? ''
+    : ' Once the workload exists in a cluster, its selector is immutable.';
   return cellText(`The selector asks for ${asked}, but the Pod template has ${has}.${immutable}`);
 }
 

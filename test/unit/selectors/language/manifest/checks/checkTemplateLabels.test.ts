@@ -73,7 +73,7 @@ describe('a workload selector and its Pod template labels', () => {
   ])('states both sides for %s, and offers no fix', (labels, sides) => {
     const text = deployment(WEB, `metadata: {labels: ${labels}}`, ...SPEC);
     const { diagnostics } = openDocument({ uri: 'a.yaml', languageId: '', text })!.analyze();
-    const advice = `The selector asks for ${sides}. An installed selector cannot change.`;
+    const advice = `The selector asks for ${sides}. Once the workload exists in a cluster, its selector is immutable.`;
     expect(diagnostics).toMatchObject([{ advice, fixes: [] }]);
   });
 
