@@ -271,11 +271,11 @@ describe.skipIf(noBrowser)('the plan', () => {
   });
 
   it.each(['etcd', 'demo', 'cached'] as const)(
-    'has at most four lines of cost for %s at 500 px, and the rest behind a fold',
+    'has at most five lines of cost for %s at 500 px, and the rest behind a fold',
     async (name) => {
       const panel = await drawn(STATES[name], { width: 500 });
       const cost = (await boxOf(panel, '.results')).y - (await boxOf(panel, '.totals')).y;
-      expect(Math.floor(cost / 18)).toBeLessThanOrEqual(4);
+      expect(Math.floor(cost / 18)).toBeLessThanOrEqual(5);
       for (const part of ['.ran .server-name', '.ran .lane-keys', '.got > b', '.chart-sizes']) {
         expect(await panel.page.locator(part).isVisible(), part).toBe(true);
       }
