@@ -264,7 +264,7 @@ export function storedTexts(node: StoredNode): { label: string; description: str
     return { label: plainText(namespace), description: figures.join(' · ') };
   }
 
-  if (node.isUncached) figures.push('not cached by default');
+  if (node.isUncached) figures.push('no watch cache by default');
   const [, name = resource, group] = /^([^./]+)\.(.+)$/.exec(resource) ?? [];
   if (group !== undefined) figures.push(plainText(group));
   return { label: plainText(name), description: figures.join(' · ') };

@@ -166,8 +166,10 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
     .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
     .map(({ name }) => volumeNamed(name));
   const suspended = entries.filter(({ changes }) => changes.includes('suspended'));
-  const blindSpot = mayLoseDisks(recovery) ? ' We cannot see who uses the disks (step 1) now.' : '';
-  const lines = backupTime === undefined ? [] : [asSentence(backupTime) + blindSpot];
+  const diskCheck = mayLoseDisks(recovery)
+    ? ' If you recover a PVC or a workload that has one, first check that no other Pod uses the disk now.'
+    : '';
+  const lines = backupTime === undefined ? [] : [asSentence(backupTime) + diskCheck];
   if (search.replacedAt !== undefined) {
     lines.push(
       `This is an earlier namespace: an empty one replaced it at revision ${search.replacedAt}.`,

@@ -98,7 +98,7 @@ describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
       const other = await check(...endpoints, '--prefix=/registry/secrets/');
       expect([other.code, other.stdout]).toEqual([0, 'ok\n']);
       expect(other.stderr).toContain(
-        `no verdict from ${own.endpoint}. It had no key /registry/secrets/web/c`,
+        `might not be valid on ${own.endpoint}. It had no key /registry/secrets/web/c`,
       );
       await own.writer.compact(await own.writer.put('/registry/pods/web/c', pod('c')));
       for (const args of [endpoints, [...endpoints, '--prefix=/registry/pods/']]) {

@@ -147,7 +147,7 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
   it.each([
     ['is current', 0, 'note: still valid on', undefined],
     ['is compacted', 3, 'has compacted revision 2', 2n],
-    ['is from another cluster', 1, 'note: no verdict from', 99_999_999n],
+    ['is from another cluster', 1, 'note: might not be valid on', 99_999_999n],
   ])('checks a token that %s', async (_, code, text, revision) => {
     const page = JSON.parse((await api.get('/api/v1/events?limit=1')).text) as {
       metadata: { continue: string };

@@ -176,11 +176,12 @@ function wrongFigures(
 function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
   for (const name of FIGURES) {
     const [leader] = leadersOf(counted.map((work) => work[name]));
+    const verb = name === 'keys' ? 'reads' : 'scans';
     const ranking =
-      new RegExp(`^Most (?:objects )?${name}.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
-    const named = ranking.matchAll(/: lines? (\d)/g);
+      new RegExp(`^Query that ${verb} the most.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
+    const named = ranking.matchAll(/(?::|possibly) lines? (\d)/g);
     const mayLead = Array.from(named, ([, line]) => Number(line));
-    if (leader === undefined) expect.soft(ranking).toMatch(/^$|not certain/);
+    if (leader === undefined) expect.soft(ranking).toMatch(/^$|: possibly /);
     else expect.soft(mayLead, text).toContain(leader);
   }
 }

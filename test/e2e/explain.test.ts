@@ -68,10 +68,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.connect('Demo cluster');
     await panel.ask({ labels: 'app=nginx', limit: '100' });
     await panel.button('Measure').click();
-    const found = await says(
-      panel,
-      /500 of 20,000 keys were read for this estimate. Choosing and reading them took /,
-    );
+    const found = await says(panel, /500 of 20,000 keys were read for this estimate. That took /);
     // etcd has been checked by now.
     expect(found).not.toContain('(etcd was not checked; ');
     const cost = await lines(panel, 'Cost by way');

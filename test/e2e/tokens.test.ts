@@ -141,7 +141,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.openFile('other.log');
     const hover = await code.hoverOver(goodToken.slice(0, 30), /demo/);
     expect(await hover.innerText()).toContain(
-      'No verdict from demo. It had no key /registry/pods/web/elsewhere at that revision',
+      'Might not be valid on demo. It had no key /registry/pods/web/elsewhere at that revision',
     );
     await code.screenshot('hover from another cluster');
   });

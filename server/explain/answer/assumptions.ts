@@ -120,11 +120,10 @@ export function sourceTexts({ source, keys }: StoredKeys): string[] {
   if (source.kind === 'index') return [`${read} read before.`];
 
   const { cost, unreadable } = source;
-  const took = `${counted(cost.requests, 'request')}, ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}`;
+  const took = `${counted(cost.requests, 'request')} and ${bytesText(cost.bytes)}`;
   const skipped = `${thousands(unreadable)} of them cannot be read. A list that meets one fails, unless it skips them.`;
-  const work = source.objects < keys ? 'Choosing and reading them' : 'That';
   return [
-    `${read} read for this estimate. ${work} took ${took}.`,
+    `${read} read for this estimate. That took ${took}.`,
     ...(unreadable > 0 ? [skipped] : []),
   ];
 }

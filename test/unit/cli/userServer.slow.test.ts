@@ -173,7 +173,9 @@ it('prefers the version that the user gave', async () => {
   expect(text).toContain(
     'For Kubernetes 1.30 (from --kubernetes-version), assuming default settings:',
   );
-  expect(text).toContain('Most keys from etcd: line 1, pods, 100 keys read, 12 rows returned');
+  expect(text).toContain(
+    'Query that reads the most keys from etcd: line 1, pods, 100 keys read, 12 rows returned',
+  );
   expect(text).toContain('no pods found in namespace default');
 });
 

@@ -168,14 +168,14 @@ describe('the summary', () => {
     );
   });
 
-  it("shows a backup's time, and that it cannot see who uses the disks, if one may be at risk", () => {
+  it("shows a backup's time, and asks to check who uses a disk, if one may be at risk", () => {
     const ofBackup = (each: FoundObject[]): string[] =>
       accountLines(
         { ...recoveryOf(each), backupTime: 'it is from noon' },
         { ...ADVICE, verbose: false },
       );
-    expect(ofBackup([web])).toContain(
-      '  It is from noon. We cannot see who uses the disks (step 1) now.',
+    expect(ofBackup([web]).join(' ').replaceAll(/\s+/g, ' ')).toContain(
+      'It is from noon. If you recover a PVC or a workload that has one, first check that no other Pod uses the disk now.',
     );
     expect(ofBackup(maps(1))).toContain('  It is from noon.');
   });

@@ -117,7 +117,7 @@ describe.skipIf(noBrowser)('the panel on a context', () => {
     expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
       '1,450 checked (250 leftover keys fetched again for later pages)',
       'next LIST starts',
-      'unfilled part of a request',
+      'asked for, not received',
     ]);
     await takePictures(panel, 'legend');
   });

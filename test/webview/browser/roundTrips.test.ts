@@ -183,7 +183,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 checked\s+end unknown$/);
     await send(data.request(2, { counted: 900 }));
     expect(await strip().innerText()).toMatch(
-      /^all 1,000 keys\s.*\s800 not read\s+matched\s+unfilled part of a request$/s,
+      /^all 1,000 keys\s.*\s800 not read\s+matched\s+asked for, not received$/s,
     );
   });
 

@@ -38,8 +38,7 @@ it('says when the estimate is a lower bound, and what it is based on', () => {
     text: '≥ 5.0 GB',
     certainty: 'estimated',
   });
-  const read =
-    '500 of 20,000 keys were read for this estimate. Choosing and reading them took 503 requests, 20,500 keys, 2.2 MB.';
+  const read = '500 of 20,000 keys were read for this estimate. That took 503 requests and 2.2 MB.';
   expect(notes.slice(0, 3)).toEqual([
     'Estimated for 20,000 keys of about 2.0 kB, of which 80 to 480 match.',
     'About 1 % of keys match (95 % confidence: 0.4 % to 2.4 %). The estimate spreads them at random.',

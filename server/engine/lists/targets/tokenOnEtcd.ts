@@ -183,7 +183,7 @@ export function describeStandIn(result: TokenOnEtcd, remedy: string): string {
 /** Words the result of a token's check for the user. `name` is the connection or the endpoint that was asked. */
 export function describeTokenOnEtcd(result: TokenOnEtcd, name: string): TokenOnEtcdText {
   const stillValid = `Still valid on ${name}`;
-  const noVerdict = `No verdict from ${name}`;
+  const doubtful = `Might not be valid on ${name}`;
   switch (result.kind) {
     case 'found':
       return { title: stillValid, detail: '' };
@@ -197,12 +197,12 @@ export function describeTokenOnEtcd(result: TokenOnEtcd, name: string): TokenOnE
       };
     case 'future':
       return {
-        title: noVerdict,
+        title: doubtful,
         detail: 'It has not reached that revision, so the token is probably from another cluster.',
       };
     case 'missing':
       return {
-        title: noVerdict,
+        title: doubtful,
         detail: result.key
           ? `It had no key ${keyText(result.key)} at that revision, so the token is probably from another cluster or list.`
           : 'Its common resources had no such object at that revision, so the token may be from another resource or cluster.',

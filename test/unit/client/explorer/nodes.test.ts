@@ -148,7 +148,7 @@ describe('resources', () => {
     const events: StoredNode = { ...node, resource: 'events.events.k8s.io', isUncached: true };
     expect(storedTexts({ ...events, bytes: 54_000_000 })).toEqual({
       label: 'events',
-      description: '20,000 · ~54.0 MB · not cached by default · events.k8s.io',
+      description: '20,000 · ~54.0 MB · no watch cache by default · events.k8s.io',
     });
     expect(storedTexts({ ...node, resource: '/other.io/x/' }).label).toBe('/other.io/x/');
   });

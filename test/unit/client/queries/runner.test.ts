@@ -679,7 +679,7 @@ describe('all queries of a file', () => {
     expect(pages[0]?.[1]).toMatch(/^Running query 1 of 4…\n[^]* running /);
     expect(pages[0]?.at(-1)?.split('\n', 11)).toEqual([
       'For Kubernetes 1.34, assuming default settings:',
-      'Most objects scanned: line 2, pods, 240',
+      'Query that scans the most objects: line 2, pods, 240',
       '  Tied with line 11',
       'Not run, so not compared: line 8',
       'Skipped, so not compared: line 5',

@@ -88,7 +88,7 @@ describe('an estimate from a sample', () => {
   it('says what was read, and how certain the result is', () => {
     const flat = text.replaceAll(/\s+/g, ' ');
     expect(flat).toContain(
-      '540 of 40,000 keys were read for this estimate. Choosing and reading them took 30 requests,',
+      '540 of 40,000 keys were read for this estimate. That took 30 requests and',
     );
     expect(flat).toContain(
       '2 of them cannot be read. A list that meets one fails, unless it skips them',
@@ -149,7 +149,7 @@ it('uses the singular for a count of one', () => {
     cost: { requests: 1, keys: 1, bytes: 100 },
   });
   expect(textOf('list events -l app=nginx --limit=100', one)).toContain(
-    'The one key was read for this estimate. That took 1 request, 1 key, 100 B.',
+    'The one key was read for this estimate. That took 1 request and 100 B.',
   );
 });
 

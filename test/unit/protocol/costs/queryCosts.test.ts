@@ -111,9 +111,9 @@ it("ranks by the API server's work, and says what it did not compare", () => {
   const readsMuch = row(5, 'pods', { ...pods.plan, ...ours({ keys: 20_000 }) });
   expect(leaders(readsMuch, events, row(7, 'pods', known({ keys: 0 })), prefix, failed)).toEqual([
     FOR_SERVER,
-    'Most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
-    'Most objects scanned: line 5, pods, 20,000',
-    'Most keys among queries that no API server serves: line 9, /app/, 900 keys read, 2 rows returned',
+    'Query that reads the most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
+    'Query that scans the most objects: line 5, pods, 20,000',
+    'Query that reads the most keys, of those that no API server serves: line 9, /app/, 900 keys read, 2 rows returned',
     'Failed, so not compared: line 12',
     'No figure, so not compared: line 7',
   ]);
@@ -132,7 +132,7 @@ it('names the server and its nearest version, also after a list of every kind', 
 
 it('ranks by our run, and names no server, if none could send any of the lists', () => {
   expect(leaders(prefix)).toEqual([
-    'Most keys from etcd: line 9, /app/, 900 keys read, 2 rows returned',
+    'Query that reads the most keys from etcd: line 9, /app/, 900 keys read, 2 rows returned',
   ]);
 });
 
@@ -142,23 +142,23 @@ it('names a leader for each range of versions that has its own', () => {
   const uncached = row(3, 'events', byVersion({ keys: 300 }, { keys: 300 }, { keys: 300 }));
   expect(leaders(walk(830), uncached)).toEqual([
     'Your Kubernetes version is unknown: set OPTION',
-    'Most keys from etcd before 1.31: line 1, pods, 1,460 keys read, 2 rows returned',
-    'Most keys from etcd on 1.31 to 1.33: line 1, pods, 830 keys read, 2 rows returned',
-    'Most keys from etcd since 1.34: line 3, events, 300 keys read, 2 rows returned',
-    'Most objects scanned since 1.34: line 1, pods, 2,100',
+    'Query that reads the most keys from etcd before 1.31: line 1, pods, 1,460 keys read, 2 rows returned',
+    'Query that reads the most keys from etcd on 1.31 to 1.33: line 1, pods, 830 keys read, 2 rows returned',
+    'Query that reads the most keys from etcd since 1.34: line 3, events, 300 keys read, 2 rows returned',
+    'Query that scans the most objects since 1.34: line 1, pods, 2,100',
   ]);
   const named = queryCostLeaders([walk(830), uncached], '').map(({ leader }) => leader?.line);
   expect(named).toEqual([undefined, 1, 1, 3, 1]);
   expect(leaders(walk(290), uncached)).toContain(
-    'Most keys from etcd since 1.31: line 3, events, 300 keys read, 2 rows returned',
+    'Query that reads the most keys from etcd since 1.31: line 3, events, 300 keys read, 2 rows returned',
   );
 });
 
 it('tells a range of versions that reads no keys from one without a figure', () => {
   const cached = { keys: 0, scanned: 9 };
   expect(leaders(row(1, 'pods', byVersion(undefined, cached, cached))).slice(1, 3)).toEqual([
-    'Most keys from etcd before 1.31: unknown',
-    'Most keys from etcd since 1.31: none',
+    'Query that reads the most keys from etcd before 1.31: unknown',
+    'Query that reads the most keys from etcd since 1.31: none',
   ]);
 });
 
@@ -175,14 +175,13 @@ it('ranks the known keys, and names an either-or beside them only if it could le
   const known300 = row(1, 'events', known({ keys: 300 }));
   const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));
   expect(leaders(known300, ...walks).slice(1, 5)).toEqual([
-    'Most keys from etcd: line 1, events, 300 keys read, 2 rows returned',
-    '  Might have the most: line 3, pods, 0 or 900 keys',
-    '  Might also have the most: line 4',
-    'Most objects scanned: line 2, pods, 9',
+    'Query that reads the most keys from etcd: line 1, events, 300 keys read, 2 rows returned',
+    '  Or possibly line 3, pods, 0 or 900 keys',
+    '  Or possibly line 4',
+    'Query that scans the most objects: line 2, pods, 9',
   ]);
-  expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 3)).toEqual([
-    'Most keys from etcd: not certain',
-    '  Might have the most: line 2, pods, 0 or 900 keys',
+  expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 2)).toEqual([
+    'Query that reads the most keys from etcd: possibly line 2, pods, 0 or 900 keys',
   ]);
   expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
 });
@@ -200,12 +199,11 @@ function scansEither(...scans: Scans[]): Partial<CostPlan> {
   return onServer({ is: 'eitherOr', on: 'recentWrite', cases });
 }
 
-const PODS_LEAD = 'Most objects scanned: line 2, pods, 4,996 or 1,999';
-const PODS_COULD = '  Might have the most: line 2, pods, 4,996 or 1,999';
+const PODS_LEAD = 'Query that scans the most objects: line 2, pods, 4,996 or 1,999';
+const PODS_COULD = '  Or possibly line 2, pods, 4,996 or 1,999';
 const NOT_CERTAIN = [
-  'Most objects scanned: not certain',
-  PODS_COULD,
-  '  Might also have the most: line 3',
+  'Query that scans the most objects: possibly line 2, pods, 4,996 or 1,999',
+  '  Or possibly line 3',
 ];
 
 it.each<[Scans[], string[]]>([
@@ -213,8 +211,8 @@ it.each<[Scans[], string[]]>([
   [[0, 1998], [PODS_LEAD]],
   [[0, 1999], NOT_CERTAIN],
   [[around(1500)], NOT_CERTAIN],
-  [[1999], ['Most objects scanned: line 3, configmaps, 1,999', PODS_COULD]],
-  [[5000], ['Most objects scanned: line 3, configmaps, 5,000']],
+  [[1999], ['Query that scans the most objects: line 3, configmaps, 1,999', PODS_COULD]],
+  [[5000], ['Query that scans the most objects: line 3, configmaps, 5,000']],
 ])('ranks an either-or by its lowest figure, against %j', (scans, lines) => {
   const queries = [
     row(2, 'pods', scansEither(4996, 1999)),
@@ -247,8 +245,8 @@ it('does not rank a range that is wider than a factor of two', () => {
   const keys = { likely: 500, low: 100, high: 900 };
   const wide = row(2, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys } }));
   expect(leaders(events, wide).slice(1)).toEqual([
-    'Most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
-    '  Might have the most: line 2, events, 100 to 900 keys',
+    'Query that reads the most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
+    '  Or possibly line 2, events, 100 to 900 keys',
   ]);
 });
 
@@ -256,9 +254,9 @@ it('names the lines that tie with a leader, and none that come close', () => {
   const ties = [1207, 1206, 1207].map((keys, i) => row(20 + i, 'events', known({ keys })));
   expect(leaders(...ties, ...[23, 24, 25].map((line) => ({ ...pods, line })))).toEqual([
     FOR_SERVER,
-    'Most keys from etcd: line 20, events, 1,207 keys read, 2 rows returned',
+    'Query that reads the most keys from etcd: line 20, events, 1,207 keys read, 2 rows returned',
     '  Tied with line 22',
-    'Most objects scanned: line 23, pods, 20,000',
+    'Query that scans the most objects: line 23, pods, 20,000',
     '  Tied with lines 24, 25',
   ]);
 });

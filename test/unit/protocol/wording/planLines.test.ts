@@ -136,7 +136,7 @@ const uncounted = (reads: 'all' | 'untilFull') =>
 it.each<[Lane, YourServer['settings'], string, string, string]>([
   [cached, 'defaults', '0 keys', 'assuming default settings', 'assumes default settings'],
   [cached, 'flags', '0 keys', 'inferred', 'flags'],
-  [cached, 'replies', '0 keys', 'inferred', 'continue tokens'],
+  [cached, 'replies', '0 keys', 'inferred', 'showed that the watch cache answered'],
   [cached, 'probe', '0 keys', 'inferred', 'request of ours'],
   [{ ...fromEtcd, is: 'measured' }, 'counters', '700 keys', 'measured', 'metrics'],
   [fromEtcd, 'defaults', '700 keys', 'inferred', 'assumes default settings'],

@@ -194,7 +194,7 @@ function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): Legend
   // Each pending request is an outline, so the item would flicker while the list runs.
   const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);
   if (isPending || pages.some(({ asked, keys }) => asked > keys)) {
-    add('asked', 'unfilled part of a request');
+    add('asked', 'asked for, not received');
   }
 
   return marks;

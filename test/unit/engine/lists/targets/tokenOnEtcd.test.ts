@@ -62,7 +62,7 @@ it('reads below the root at the latest revision for a token without one', async 
 
 it.each([
   ['compacted', 'Expired on prod (410 Gone)', 'has compacted its revision'],
-  ['futureRevision', 'No verdict from prod', 'has not reached that revision'],
+  ['futureRevision', 'Might not be valid on prod', 'has not reached that revision'],
 ] as const)('explains the refusal %s', async (code, title, detail) => {
   const range: EtcdReader['range'] = () => Promise.reject(scriptedError(code));
   const token = { start: 'web/a\0', resourceVersion: 5n };
