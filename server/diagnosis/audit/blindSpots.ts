@@ -73,7 +73,7 @@ export function findBlindSpots(
   if (times === undefined) spots.push({ sentence: NO_TIMES });
   else if (lengthOf(times) < MIN_INPUT_MS) {
     spots.push({
-      sentence: `This ${input} covers only ${duration(lengthOf(times))}, with ${counted(requests, 'request')}. It takes at least ${MIN_INPUT_MS / 1000} s of data to call the server healthy.`,
+      sentence: `This ${input} covers only ${duration(lengthOf(times))}, with ${counted(requests, 'request')}. It takes at least ${MIN_INPUT_MS / 1000} seconds of data to call the server healthy.`,
     });
   }
 

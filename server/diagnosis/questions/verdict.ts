@@ -59,6 +59,6 @@ export function quietVerdict(
   }
 
   const why = openChecks && blindSpots.every(({ isMinor }) => isMinor) ? ` (${openChecks})` : '';
-  const doubt = `No cause of trouble was found in ${what}, but the data is not enough to say that all is well${why}.`;
+  const doubt = `The data on ${what} is not enough to say that all is well${why}, or to name a culprit.`;
   return paragraph(doubt, ...spots, largest);
 }

@@ -76,7 +76,7 @@ describe('a list', () => {
 
   it('says that nothing was found before the cost', async () => {
     const { lines } = await screen('get nodes -l id=z');
-    expect(lines).toEqual(like(/^no nodes found \(--verbose/, /^8 fetched/, /^1 request/));
+    expect(lines).toEqual(like(/^no nodes found \(add --verbose/, /^8 fetched/, /^1 request/));
   });
 
   it.each(['--verbose', '--receipt=json'])('keeps the receipt of %s together', async (flag) => {
@@ -132,11 +132,11 @@ describe('a list', () => {
 it('draws ten bars within the terminal, and sums up the rest', () => {
   const pages = Array.from({ length: 12 }, (_, i) => ({ limit: 2 ** i, keys: 2 ** i }));
   const { context } = keptContext();
-  const lines = pageChart(pages, { ...context, notes: { ...context.notes, columns: 30 } });
+  const lines = pageChart(pages, { ...context, notes: { ...context.notes, columns: 35 } });
   expect([...lines.slice(0, 2), ...lines.slice(10)]).toEqual([
     'request  page size  keys',
-    '      1     1     1  ▏',
-    '     10   512   512  ████████',
+    '      1          1     1  ▏',
+    '     10        512   512  ████████',
     'and 2 more requests with 3,072 keys',
   ]);
 });

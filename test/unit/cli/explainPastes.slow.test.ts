@@ -191,7 +191,7 @@ describe('an unknown cause', () => {
     '{"level":"error","msg":"Failed to watch","type":"*v1.Nest","error":"gremlins"}',
   ])('is repeated for %s', async (text) => {
     expect(await explain(text)).toMatch(
-      /^An informer fails with "gremlins"\. .*\(Nest\) tries again\. If the line repeats, it is stuck/,
+      /^An informer fails with "gremlins"\. .* for Nest objects tries again\. If the line repeats, it is stuck/,
     );
   });
 

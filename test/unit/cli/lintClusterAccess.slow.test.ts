@@ -188,7 +188,7 @@ it("names first the namespace of a policy's peer, if every list there was refuse
   const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
   const policy = object('networking.k8s.io/v1 NetworkPolicy', 'cart', spec);
   const { output } = await lintAsTenant([tempFolder({ 'policy.yaml': stringify(policy) })]);
-  expect(output.split('\n').filter((line) => line.startsWith('Not checked'))).toEqual([
+  expect(output.split('\n').filter((line) => /^Not checked|were not read$/.test(line))).toEqual([
     `Not checked in egde, since ${REFUSED}`,
     'Not checked, since you may not list them: namespaces (cluster-wide)',
     '2 selectors match nothing that was read, but might match objects that were not read',

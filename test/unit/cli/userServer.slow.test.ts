@@ -280,7 +280,7 @@ it.skipIf(kineMissing())(
     // All of kube-system would exceed the budget, and leave the version unknown.
     const args = ['get', 'nodes', '--byte-budget=100kB', `--endpoints=${kine.url}`];
     const { stderr } = await runCommand(args);
-    expect(stderr).toContain('streamed');
+    expect(stderr).toContain('read as a stream');
     expect(stderr).toContain('Kubernetes 1.32 or later');
   },
 );

@@ -148,7 +148,7 @@ describe.skipIf(noBrowser)('the metrics page', () => {
   it('shows no bar for a quiet cluster until the user unfolds them', async () => {
     const { page } = await open(reportOf(quiet));
     expect(await page.getByRole('status').innerText()).toMatch(
-      /No cause of trouble was found in 6 requests, but /,
+      /The data on 6 requests is not enough to say that all is well/,
     );
     await page.getByText(/^1 API server, read from/).waitFor();
     expect(await page.locator('.bar:visible').count()).toBe(0);

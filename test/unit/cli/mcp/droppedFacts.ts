@@ -16,7 +16,7 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: 'It says how to see more on a screen. JSON has it all, and MCP counts the rows that it cuts.',
   },
   {
-    text: /^[\d,]+ requests\b.* UTC \(|^ {4}(?:get|list|watch|create|update|patch|delete) /,
+    text: /^[\d,]+ requests\b.* UTC \(|^ {4}(?:get|list|watch|create|update|patch|delete) |^ {4}\S+ with \d+ write requests\)$/,
     from: BOTH,
     why: "audit's totals, and a table row that wraps. The same figures are in total, from, to and callers.",
   },
@@ -26,12 +26,22 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: "It explains two headers of audit's table.",
   },
   {
+    text: /^Without a cache, the API server would ask etcd for|^Pages that the API server read from etcd/,
+    from: BOTH,
+    why: 'The title of the bars, which only a terminal draws.',
+  },
+  {
+    text: /^Under API Priority and Fairness, reading one object takes 1 seat\./,
+    from: BOTH,
+    why: "It gives a scale for the request's seats, which are in costLines.",
+  },
+  {
     text: /^note: to see how many keys and bytes the lists read, add --endpoints/,
     from: BOTH,
     why: "It is about columns of audit's table. The tool reads only files.",
   },
   {
-    text: / to the API server · | fetched : |^This tool sent |^with a fixed page size of /,
+    text: / to the API server · | fetched : |^This tool sent |^with a fixed page size of | · read as a stream$/,
     from: ['MCP'],
     why: 'The receipt in words. The field receipt has its figures.',
   },

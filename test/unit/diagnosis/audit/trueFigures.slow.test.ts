@@ -293,7 +293,7 @@ describe('a run of errors between served requests', () => {
   it('has the same total in the sentence and in the comparison', async () => {
     const finding = await findingOn([errors({ code: 500 })]);
     expect(finding?.summary).toContain('40 of 40 requests');
-    expect(finding?.contrast?.text).toContain('40 of 40 failed');
+    expect(finding?.contrast?.text).toContain('40 of 40 requests from wren failed');
   });
 
   it('calls the total rough if served requests cross its ends', async () => {

@@ -663,7 +663,7 @@ describe('an all-clear', () => {
   it('calls answers fast only if the buckets show it', () => {
     expect(during(background()).verdict.headline).toContain('answers are fast');
     expect(during(without('apiserver_request_duration_seconds_bucket')).verdict.headline).toMatch(
-      /^No cause of .* not enough to say .* lacks the status, the duration or its buckets for 168 requests/,
+      /^The data on .* not enough to say .* lacks the status, the duration or its buckets for 168 requests/,
     );
   });
 
@@ -685,7 +685,10 @@ describe('an all-clear', () => {
       .filter((line) => !line.startsWith(metric));
 
   it.each([
-    ['20 of 262 requests', () => during([...background(), sent('GET', 'nodes', 96, { slow: 20 })])],
+    [
+      '20 of 262 single-object requests',
+      () => during([...background(), sent('GET', 'nodes', 96, { slow: 20 })]),
+    ],
     [
       '8 of 262 single-object requests took more than 1',
       () => during([...background(), sent('GET', 'nodes', 96, { late: 8 })]),

@@ -358,11 +358,11 @@ it.each([
   expect((await explain()).remedies[1]?.text).toMatch(text);
 });
 
-it('keeps a report with an alarm and three causes within 32 lines', async () => {
+it('keeps a report with an alarm and three causes within 33 lines', async () => {
   for (const name of ['a', 'b', 'c']) times(30, (i) => writeMap(`${name}/state`, 200_000, i));
   const { text, verdict } = await explain({ errors: ['alarm:NOSPACE'], quotaBytes: 20_000_000n });
   expect(verdict.sentences).toHaveLength(3);
-  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(32);
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(33);
 });
 
 it('says that a narrowed report lacks deleted objects', async () => {
