@@ -61,7 +61,8 @@ export async function recoveryDocument(
     );
   }
 
-  if (details !== '') notes.push('The comments at the end name every object and edit.');
+  if (details !== '')
+    notes.push('The comments at the end list every object, and how it was edited.');
   const gap = search.gaps.find((each) => each.kind === 'unsearched');
   const unsearched =
     gap?.unsearched ?? search.unsearchedEarlier ?? search.otherDeletions?.unsearched;

@@ -208,7 +208,7 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
     items: [
       ...items,
       getClaims(namespaces),
-      'Do not delete a Pod that uses a Terminating PVC, unless it has finished or belongs to no workload: a StatefulSet would take a new, empty disk. To end the wait, stop the workload. Start it again in step 6, once you have checked its PVCs. To stop a Deployment, scale it to 0. On a StatefulSet, "kubectl scale" can delete its other PVCs, so run this instead:',
+      'Do not delete a Pod that uses a Terminating PVC, unless it has finished or belongs to no workload: a StatefulSet would take a new, empty disk. To end the wait, stop the workload. Start it again only when its PVCs are Bound to their old volumes. To stop a Deployment, scale it to 0. On a StatefulSet, "kubectl scale" can delete its other PVCs, so run this instead:',
       kubectl('patch', 'statefulset/NAME', `--namespace=${namespace}`, '-p', STOP),
     ],
   };

@@ -196,7 +196,7 @@ it('names every object in comments that change no manifest', async () => {
   );
   expect(top).not.toContain('configmap/a');
   expect(top).toContain('# For earlier deletions, use "Show deleted objects"');
-  expect(top).toContain('# The comments at the end name every object and edit.');
+  expect(top).toContain('# The comments at the end list every object, and how it was edited.');
   expect(end).toContain('configmap/b\\r---');
   expect(`${top}#${end}`).toMatch(/^(#[ -~]*\n)+$/);
 });
