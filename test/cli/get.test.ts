@@ -254,7 +254,7 @@ describe('other commands', () => {
       [etcd, old].map((server) => runCommand(['probe', ...at(server)])),
     );
     expect(has?.stdout).toContain('RangeStream: supported by ');
-    expect(lacks?.stdout).toContain('RangeStream: not supported; lists use pages');
+    expect(lacks?.stdout).toContain('RangeStream: not supported; no list can arrive as a stream');
     expect([has?.code, lacks?.code]).toEqual([0, 0]);
   });
 

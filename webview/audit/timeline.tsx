@@ -157,7 +157,9 @@ function stripsOf({ report, measure, colored }: TimelineProps): Strip[] {
     title: 'Latency',
     layers: [
       { name: 'Mean', color: 'color-answer', values: answerMs },
-      ...(sum(slowMs) > 0 ? [{ name: 'Slow answers', color: 'color-slow', values: slowMs }] : []),
+      ...(sum(slowMs) > 0
+        ? [{ name: 'Mean of the slowest kind of request', color: 'color-slow', values: slowMs }]
+        : []),
     ],
     isOverlaid: true,
     unit: ' ms',

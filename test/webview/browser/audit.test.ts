@@ -255,7 +255,7 @@ describe.skipIf(noBrowser)('the audit page', () => {
     const audit = { ...eventfulAudit(), answerMs: times(90), slowMs: times(2800) };
     const { page } = await open(auditReport(audit));
     expect(await page.locator('main').innerText()).toMatch(
-      /3 more findings.*Latency\s+Mean up to 90 ms\s+Slow answers up to 2\.8 s.*What happened/s,
+      /3 more findings.*Latency\s+Mean up to 90 ms\s+Mean of the slowest kind of request up to 2\.8 s.*What happened/s,
     );
   });
 

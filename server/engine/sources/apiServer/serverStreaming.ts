@@ -41,7 +41,7 @@ export function tooOldToStream(version: string): ServerStreaming | undefined {
 
 const pagedBecause = (why: string): ServerStreaming => ({
   rangeStream: { answer: 'gateOff' },
-  evidence: `${why}, so any list that this API server reads from etcd arrives in pages, not as a stream.`,
+  evidence: `${why}, so this API server never reads a list from etcd as a stream.`,
 });
 
 function countStreams({ counters }: ServerScrape, role: MetricRole): number {

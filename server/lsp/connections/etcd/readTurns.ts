@@ -25,7 +25,7 @@ export class ReadTurns {
     return reads.length === 0
       ? []
       : [
-          `The counters include the lists that this VS Code window sent for autocomplete: ${reads.join(', ')}.`,
+          `The counters include the lists that this VS Code window sent for suggestions and selector checks: ${reads.join(', ')}.`,
         ];
   }
 

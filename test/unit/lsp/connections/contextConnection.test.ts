@@ -210,7 +210,7 @@ it("notes this window's samples in the metrics of the open context", async () =>
     'etcdList/checkMatches',
     query({ resource: 'events', labelSelector: 'team=pya' }),
   );
-  expect(await metrics()).toMatch(/sent for autocomplete: \d+ lists? of events/);
+  expect(await metrics()).toMatch(/sent for suggestions and selector checks: \d+ lists? of events/);
 });
 
 it('refuses metrics that count no lists', async () => {

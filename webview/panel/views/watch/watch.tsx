@@ -15,7 +15,7 @@ function whyNoWatch({ run, status }: PanelState): string | undefined {
   if (status.cannot.changes !== undefined) return status.cannot.changes;
   if (!run || run.past || isElsewhere(run, status)) return 'run the list again first';
   if (run.query.continueToken !== '') return 'this list began at a continue token';
-  return run.phase === 'done' ? undefined : 'the list has not finished';
+  return run.phase === 'done' ? undefined : 'the list has failed or not finished';
 }
 
 export function WatchSwitch({ state, controller: { watcher, store } }: ViewProps): VNode {

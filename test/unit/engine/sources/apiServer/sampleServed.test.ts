@@ -205,7 +205,7 @@ describe('a label index from an API server', () => {
       expect(found).toMatchObject({ isFair: false, coverage: { objects: 500, total: 2000 } });
       expect(found?.fieldValues('metadata.name')?.size).toBe(500);
       expect(turns.sampleNotes).toEqual([
-        `The counters include the lists that this VS Code window sent for autocomplete: 5 lists of ${name} (500 objects).`,
+        `The counters include the lists that this VS Code window sent for suggestions and selector checks: 5 lists of ${name} (500 objects).`,
       ]);
     },
   );
