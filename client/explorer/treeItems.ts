@@ -63,7 +63,7 @@ export function moreItem({ nodes }: MoreNode): TreeItem {
 
 export function otherKeysItem(): TreeItem {
   const item = new TreeItem('Other keys', Collapsed);
-  item.description = "outside the storage root";
+  item.description = 'outside the storage root';
   item.iconPath = new ThemeIcon('key');
   return item;
 }

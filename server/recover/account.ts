@@ -167,7 +167,7 @@ function warnings(recovery: Recovery, list: ListObjects): string[] {
     .map(({ name }) => volumeNamed(name));
   const suspended = entries.filter(({ changes }) => changes.includes('suspended'));
   const diskCheck = mayLoseDisks(recovery)
-    ? ' If you recover a PVC or a workload that has one, first check that no other Pod uses the disk now.'
+    ? ' Before you create a PVC or a workload that has one, check that no other Pod uses the disk now.'
     : '';
   const lines = backupTime === undefined ? [] : [asSentence(backupTime) + diskCheck];
   if (search.replacedAt !== undefined) {

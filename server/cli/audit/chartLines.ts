@@ -62,7 +62,7 @@ export function chartLines(
     if (program === undefined || program[measure] === 0) return [];
 
     const title = measureTitle(measure, audit).toLowerCase();
-    const client = program.name === 'kube-apiserver' ? 'kube-apiserver as a client' : program.name;
+    const client = program.name === 'kube-apiserver' ? 'API server as client' : program.name;
     const name = elideMiddle(cellText(client), MAX_LABEL_WIDTH - title.length);
     return [line(program.buckets[measure], `${name}: ${title}`)];
   });

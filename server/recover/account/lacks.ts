@@ -82,7 +82,7 @@ function extraFiles({ plan, search }: Recovery, options: AccountOptions): Item[]
 /** Commands that recover the objects that go with a CRD. */
 function objectsOfDefinitions({ search }: Recovery, options: AccountOptions): Item[] {
   return (search.definitions ?? []).flatMap(({ name, revision }) => [
-    `The objects of the CRD ${name}. Deleting a CRD also deletes its objects. Create the CRD first, and follow the summary of:`,
+    `The objects of the CRD ${name}. Deleting a CRD also deletes its objects. Create the CRD first. Then run this command, and follow the steps that it prints:`,
     recoverIntoNewFile({ resource: name, namespace: '' }, revision, options),
   ]);
 }

@@ -175,7 +175,7 @@ describe('the summary', () => {
         { ...ADVICE, verbose: false },
       );
     expect(ofBackup([web]).join(' ').replaceAll(/\s+/g, ' ')).toContain(
-      'It is from noon. If you recover a PVC or a workload that has one, first check that no other Pod uses the disk now.',
+      'It is from noon. Before you create a PVC or a workload that has one, check that no other Pod uses the disk now.',
     );
     expect(ofBackup(maps(1))).toContain('  It is from noon.');
   });

@@ -32,6 +32,14 @@ describe('cheaper ways', () => {
     expect(cheaperWays(asked(uri), server(version)).map(({ name }) => name)).toEqual(names);
   });
 
+  it.each([
+    ['pods', ';as=PartialObjectMetadataList;'],
+    ['pods?watch=1', ';as=PartialObjectMetadata;'],
+  ])('name the header that gives %s only its metadata', (uri, header) => {
+    const ways = cheaperWays(asked(uri), server('1.34'), PODS);
+    expect(ways.find(({ name }) => name === 'metadataOnly')?.changes).toContain(header);
+  });
+
   it('say what each saves, and that resourceVersion=0 ends paging', () => {
     const known = { ...PODS, nodes: 20 };
     const ways = cheaperWays(asked('pods?limit=500', WALK), server('1.31'), known);

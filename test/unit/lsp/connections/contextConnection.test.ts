@@ -205,7 +205,7 @@ it("notes this window's samples in the metrics of the open context", async () =>
     JSON.stringify(
       await client.request('etcdList/contextMetrics', { context: 'prod', seconds: 0 }),
     );
-  expect(await metrics()).not.toContain('own reads');
+  expect(await metrics()).not.toContain('sent for suggestions');
   await client.request(
     'etcdList/checkMatches',
     query({ resource: 'events', labelSelector: 'team=pya' }),
