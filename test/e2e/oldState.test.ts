@@ -233,6 +233,7 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       await panel.row('default').waitFor();
       expect(await panel.field('Filter').inputValue()).toBe('');
 
+      await panel.more();
       await type(panel, 'resourceVersion', SHOP_REVISION);
       await panel.run({ resource: 'pods' });
       await panel.footerSays(/^1 row/);
@@ -291,7 +292,7 @@ describe.skipIf(missing)('state that belongs to a connection', () => {
       await code.screenshot('closed connection');
       tunnel.isCut = false;
       await panel.run();
-      await code.statusBarItem(/^shop · (no )?RangeStream/).waitFor();
+      await code.statusBarItem(/^shop · RangeStream/).waitFor();
       expect(code.panelErrors).toEqual([]);
     });
   });

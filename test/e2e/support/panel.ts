@@ -232,6 +232,6 @@ export class ListPanel {
 
   async connectedTo(name: string): Promise<void> {
     await this.frame.getByRole('button', { name: `Connection: ${name}`, exact: true }).waitFor();
-    await this.workbench.statusBarItem(new RegExp(`etcd ${name} · (no )?RangeStream`)).waitFor();
+    await this.workbench.statusBarItem(new RegExp(`etcd ${name} · RangeStream`)).waitFor();
   }
 }
