@@ -177,7 +177,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       proxy.cut();
       await code.statusBarItem(/^etcd new · RangeStream not in use$/).waitFor();
       await treeRow(code, /^new/).filter({ hasText: 'etcd 3.4.' }).waitFor();
-      expect(await statusTooltip(code, /^etcd new ·/, /Another etcd/)).toContainEqual(
+      expect(await statusTooltip(code, /^etcd new ·/, /has changed its version/)).toContainEqual(
         expect.stringMatching(
           /^The etcd at \S+ has changed its version, .* \(version 3\.4\.\d+, was 3\.7\./,
         ),
