@@ -36,6 +36,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.totals.getByText(/ in local cache$/).waitFor();
     await code.screenshot('ready');
 
+    await panel.more();
     await panel.choose('Serve from', 'etcd');
     await panel.run();
     const totals = await panel.totalsText();
