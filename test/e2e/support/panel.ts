@@ -177,7 +177,7 @@ export class ListPanel {
   async more(): Promise<void> {
     const button = this.frame.getByRole('button', { name: /^More/ });
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
-    await this.choice('Serve from').waitFor();
+    await this.choice('resourceVersionMatch').waitFor();
   }
 
   /** A dropdown. */

@@ -207,6 +207,13 @@ describe('a kind that cannot be read', () => {
     const { usage } = await cluster([], answering(/\/secrets\?/));
     expect((await usage()).text).toMatch(/^No objects were found in the kinds that were read/);
   });
+
+  it('does not call a namespace empty if every kind was refused', async () => {
+    const { usage } = await cluster([], answering(/\/namespaces\/[^/]+\/[^/?]+\?/));
+    expect((await usage('--yes')).text).toMatch(
+      /^No kind could be read, so the content is unknown/,
+    );
+  });
 });
 
 describe('a large namespace', () => {
