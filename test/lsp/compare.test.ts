@@ -74,7 +74,7 @@ it("says what the user's API server does, but not on the demo", async () => {
   expect(await firstNote()).toMatch(/^These figures are of our own runs\. .* \(Kubernetes 1\.33, /);
 
   await client.request('etcdList/connectDemo', { pods: 100 });
-  expect(await firstNote()).toMatch(/^Doubling pages /);
+  expect(await firstNote()).toMatch(/^Doubling pages: /);
 });
 
 it('neither estimates nor reports a stream on an etcd without RangeStream', async () => {

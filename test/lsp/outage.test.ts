@@ -83,7 +83,9 @@ describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
       const second = await until(client, ({ replaced }) => replaced);
       expect(second.rangeStream).toEqual({ answer: 'notSupported' });
       expect(second.members[0]?.version).toContain(`${version}.`);
-      expect(second.replaced?.sentence).toContain(`${proxy.endpoint} (version ${version}.`);
+      expect(second.replaced?.sentence).toContain(
+        `${proxy.endpoint} has changed its version, or was restored or replaced (version ${version}.`,
+      );
       // The engine now remembers the refusal for ten minutes.
       expect((await list(client)).total.streamed).toBe(false);
       await takeDown(proxy);

@@ -150,7 +150,7 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
       ),
     );
 
-    const sampled = /ot counted: \d requests? to plan the read \(100 keys, /;
+    const sampled = /ot in these totals: \d requests? to plan the read \(100 keys, /;
     const isUnlimited = asked.limit === '';
     // The editor measures before its question, which is no part of the list.
     expect(sampled.test(ownReadsText(run))).toBe(false);

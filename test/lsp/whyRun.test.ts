@@ -49,7 +49,7 @@ it('explains the doubling, the cap and the stream of a run', async () => {
     'With each continue token, the sizes started again at 150. With a fixed page size of 150, this list would take at least 134 requests.',
   );
   const stopped: Run = { ...first, phase: 'stopped' };
-  expect(whyRun(stopped)).toContain('until the run was interrupted. Kubernetes never');
+  expect(whyRun(stopped)).toContain('until the run was interrupted. A list with both');
   expect(new Map(runDetails(first)).get('With fixed pages')).toBe('100 requests');
   expect(new Map(runDetails(stopped)).has('With fixed pages')).toBe(false);
   const resumed = { ...first, total: { ...first.total!, returned: 90 } };

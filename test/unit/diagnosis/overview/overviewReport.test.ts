@@ -164,6 +164,8 @@ it('tells an account that may read only its namespace what still works', () => {
   const reading = { name: 'prod', namespace: 'shop', health: ready };
   const overview = overviewReport({ ...reading, noUsage: refused, scrapes: refused });
   expect(overview).toMatchObject({ namespace: 'shop', parts: [] });
-  expect(overview.missing).toMatch(/load and storage are not shown.* in namespace shop\.$/);
+  expect(overview.missing).toMatch(
+    /load and storage are not shown.* in namespace shop, and see what that costs\.$/,
+  );
   expect(overview.health[0]?.status).toBe('healthy');
 });
