@@ -23,6 +23,6 @@ beforeAll(() => {
     }
 
     // V8 gives a prototype a fixed layout when a loop visits it.
-    for (const name in Object.create(exports)) void name;
+    for (const name in Object.create(exports)) if (name) break;
   }
 });

@@ -84,6 +84,7 @@ async function withPinnedContext(plan: McpPlan, context: Context): Promise<McpPl
 
 /** The client's folders, or else the working folder. */
 async function findRoots({ server }: McpServer): Promise<string[]> {
+  /* oxlint-disable typescript/no-deprecated -- `connect` speaks the revisions of the protocol that have them. */
   const { roots } = server.getClientCapabilities()?.roots
     ? await server.listRoots()
     : { roots: undefined };

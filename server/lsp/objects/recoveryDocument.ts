@@ -61,8 +61,10 @@ export async function recoveryDocument(
     );
   }
 
-  if (details !== '')
+  if (details !== '') {
     notes.push('The comments at the end list every object, and how it was edited.');
+  }
+
   const gap = search.gaps.find((each) => each.kind === 'unsearched');
   const unsearched =
     gap?.unsearched ?? search.unsearchedEarlier ?? search.otherDeletions?.unsearched;

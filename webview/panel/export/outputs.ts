@@ -80,6 +80,7 @@ export class Outputs {
     if (source && !isNamedByFlag) {
       lines.unshift(`# Saved from ${sourceText(source, name)}.${runsOn}`);
     }
+
     await attempt(this.store, () =>
       this.rpc.call('saveQuery', { text: [title, ...lines].join('\n') }),
     );
@@ -213,6 +214,7 @@ function writeClipboard(texts: Readonly<Record<string, string>>): boolean {
   };
 
   document.addEventListener('copy', write);
+  // oxlint-disable-next-line typescript/no-deprecated -- nothing else makes a copy event
   document.execCommand('copy');
   document.removeEventListener('copy', write);
   return isWritten;

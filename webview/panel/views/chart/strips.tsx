@@ -85,6 +85,7 @@ function keyParts(range: KeyRange, run: Run): Part[] {
   if (refetched > 0) {
     extras.push(`${counted(refetched, 'leftover key')} fetched again for later pages`);
   }
+
   if (discarded) extras.push(`${thousands(discarded)} more in interrupted pages`);
   const again = extras.length > 0 ? ` (${extras.join(', ')})` : '';
   return [
