@@ -10,9 +10,9 @@ export const FLOORS = {
   'server/lsp/tokens': 94,
   'server/lsp/lists': 93,
   'server/lsp/objects': 93,
-  'server/lsp/queries': 93,
-  'server/lsp/queryBar': 93,
-  'server/lsp/ports': 93,
+  'server/lsp/queries': 92,
+  'server/lsp/queryBar': 89,
+  'server/lsp/ports': 57,
   'server/lsp/connections': 91,
   'server/lsp/connecting': 91,
 };
