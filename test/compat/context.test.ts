@@ -260,17 +260,19 @@ const only =
 
 it('lint names a namespace that refuses every list', async () => {
   const { kubeconfig } = await startFakeCluster(
-    [namespace('shop'), namespace('dock')],
+    [namespace('shop'), namespace('dock'), ...pods],
     {},
     ({ pathname }) =>
-      pathname.includes('/namespaces/dock/') ? [403, { kind: 'Status', code: 403 }] : undefined,
+      /\/namespaces($|\/dock\b)/.test(pathname) ? [403, { kind: 'Status', code: 403 }] : undefined,
   );
-  const input = ['shop', 'dock']
-    .map((name) => object('v1 Service', 'web', { selector: { app: 'web' } }, { namespace: name }))
-    .map((each) => JSON.stringify(each))
-    .join('\n---\n');
+  const peer = {
+    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'dock' } },
+    podSelector: { matchLabels: { app: 'proxy' } },
+  };
+  const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
+  const policy = object('networking.k8s.io/v1 NetworkPolicy', 'cart', spec, { namespace: 'shop' });
   const { stdout } = await cli.run(['lint', '-', '-ojson', `--kubeconfig=${kubeconfig}`], {
-    input,
+    input: JSON.stringify(policy),
   });
   expect(JSON.parse(stdout)).toMatchObject({ cluster: { refusedNamespaces: ['dock'] } });
 });
