@@ -117,7 +117,7 @@ describe('Secrets', () => {
     expect((await json()).findings).toMatchObject([
       { title: 'Helm release till in shop keeps many revisions' },
       {
-        figures: ['20 secrets of unknown size', 'written by Helm'],
+        figures: ['20 secrets of unknown size', 'mostly written by Helm'],
         summary: 'The revisions of Helm release gate in shop are 20 secrets of unknown size.',
       },
       {

@@ -264,7 +264,7 @@ describe('the writer', () => {
     times(7, (i) => writeAs('few', `a/r-${i}00x`, 900_000));
     const { verdict, families } = await explain();
     expect(verdict.sentences).toEqual([
-      expect.stringMatching(/named r-\* .* kB on average, written by many\.$/),
+      expect.stringMatching(/named r-\* .* kB on average, most bytes written by many\.$/),
       expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
       'These 2,007 configmaps have no owner.',
       'In the configmaps (named r-*), the field data.blob makes up about 98 % of the JSON.',
@@ -312,6 +312,7 @@ describe('the writer', () => {
     times(4, (tick) => writeAs('helm', 'ci/dashboard', 90_000, tick));
     const { first, text } = await explain();
     expect(first).toContain('by looper');
+    expect(text).toContain('most bytes written by looper');
     expect(text).toContain('Find what makes looper keep writing');
   });
 
@@ -326,7 +327,12 @@ describe('the writer', () => {
   it('of large objects is not that of the largest', async () => {
     times(9, (i) => writeAs('many', `a/large-${i}`, 800_000));
     writeAs('one', 'a/largest', 900_000);
-    expect((await explain()).first).toMatch(/ written by many and others\.$/);
+    expect((await explain()).first).toMatch(/ most bytes written by many\.$/);
+  });
+
+  it('of a single large object is named as its writer', async () => {
+    writeAs('one', 'a/largest', 1_200_000);
+    expect((await explain()).first).toMatch(/ a\/largest, written by one\.$/);
   });
 
   it('is not blamed for updating each object once', async () => {

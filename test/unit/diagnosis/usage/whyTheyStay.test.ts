@@ -120,7 +120,7 @@ describe('finished objects', () => {
     expect(findings).toMatchObject([
       {
         title: '100 finished Jobs in yard have neither an owner nor ttlSecondsAfterFinished',
-        figures: ['90 named crate-*', 'written by packer'],
+        figures: ['90 named crate-*', 'mostly written by packer'],
         nextStep: '',
         advice: [],
       },
@@ -204,22 +204,16 @@ describe('a pile-up', () => {
     expect(findings.map(({ facts }) => facts?.[0])).toEqual(fact ? [fact] : []);
   });
 
-  it.each([
-    ['packer', 'written by packer'],
-    ['dumper', 'written by dumper and others'],
-  ])(
-    'names the writer of one large object, %s, for all only if it wrote all',
-    async (manager, figure) => {
-      const { findings } = await measure([
-        ...many(120, 'configmaps/yard/day-', { metadata: WRITTEN, data: text(2) }),
-        ...many(1, 'configmaps/yard/day-99', {
-          metadata: { managedFields: [{ manager }] },
-          data: text(900),
-        }),
-      ]);
-      expect(findings.map(({ figures }) => figures.at(-1))).toEqual([figure]);
-    },
-  );
+  it('says that a writer of few large objects wrote the bytes, and not the objects', async () => {
+    const { findings } = await measure([
+      ...many(1000, 'configmaps/yard/day-0', { metadata: WRITTEN }),
+      ...many(60, 'configmaps/yard/day-9', {
+        metadata: { managedFields: [{ manager: 'dumper' }] },
+        data: text(90),
+      }),
+    ]);
+    expect(findings.map(({ figures }) => figures.at(-1))).toEqual(['most bytes written by dumper']);
+  });
 
   it('of unfinished Jobs with an owner is still one', async () => {
     const { titles } = await measure(large('jobs/yard/run-', job('', '', OWNED, { a: text(90) })));

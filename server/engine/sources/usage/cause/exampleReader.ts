@@ -40,15 +40,6 @@ export class ExampleReader {
     return undefined;
   }
 
-  async hasOtherAuthors(typical: readonly Example[], main: string | undefined): Promise<boolean> {
-    for (const example of typical) {
-      const author = (await this.inspector.inspectExample(example))?.author;
-      if (author !== undefined && author !== main) return true;
-    }
-
-    return false;
-  }
-
   /** Finds the field that takes most of these objects' bytes. */
   async findLargestField(
     typical: readonly Example[],
