@@ -7,7 +7,7 @@ import { asSentence, joined, upperFirst } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
 import { receiptLines, servedLines, type ListFacts } from '#protocol/wording/costText';
 import type { RunRecord } from '#protocol/model';
-import { listBytes } from '#protocol/costs/listCost';
+import { listBytes, notInTotalsText } from '#protocol/costs/listCost';
 import { countingReadsText } from '#protocol/costs/etcdCost';
 import {
   allColumns,
@@ -134,12 +134,11 @@ function totalLines(result: Collected): string[] {
 function etcdCostLines({ etcdCost }: Collected): string[] {
   if (etcdCost === undefined) return [];
 
-  const reads = countingReadsText(etcdCost);
   const { plan } = etcdCost;
 
   // The receipt has the figures of our own run.
   const lanes = plan?.ran === 'yours' ? planTexts(plan) : [plan ? yourServerText(plan) : ''];
-  return [...lanes, reads && `Not in these totals: ${reads}.`];
+  return [...lanes, notInTotalsText(countingReadsText(etcdCost))];
 }
 
 const NUMBER_COLUMNS = ['age', 'size', 'version'];

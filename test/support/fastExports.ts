@@ -22,7 +22,7 @@ beforeAll(() => {
       Object.defineProperty(exports, name, { value });
     }
 
-    // V8 gives a prototype a fixed layout when a loop visits it.
+    // V8 gives a prototype a fixed layout when a loop begins to visit it. The loop's body does not matter.
     for (const name in Object.create(exports)) if (name) break;
   }
 });

@@ -1,6 +1,6 @@
 /** `token decode`, `token check` and `token encode`: work on text; only `check` may read a source. */
 import { compareBytes, equalBytes, utf8 } from '#common/cluster/bytes';
-import { tokenOrigin } from '#common/text/tokenPosition';
+import { isFromWatchCache } from '#common/text/tokenPosition';
 import { cellText } from '#common/text/escape';
 import { lowerFirst } from '#common/text/sentences';
 import { keyText } from '#engine/kube/print/keyText';
@@ -149,7 +149,7 @@ const NOT_UTF8 = 'the start key contains U+FFFD: the original key was probably n
 function tokenDocument(token: string, prefix: string | undefined): TokenDocument {
   const { resourceVersion, start } = decodeOrFail(token, prefix ?? '/');
   const key = tokenStartKey(token, utf8(prefix ?? '/'), { isOutsideRoot: true });
-  const from = tokenOrigin(start);
+  const from = isFromWatchCache(start) ? 'a watch cache (the leading slash shows it)' : undefined;
   const json = Buffer.from(decodeRawUrlBase64(token)).toString('utf8');
   return {
     json: cellText(json),

@@ -8,6 +8,5 @@ export function tokenPosition(start: string): { where: 'after' | 'at'; key: stri
   return { where: isAfter ? 'after' : 'at', key };
 }
 
-/** Says where a token came from, if its start key shows that. One without a slash may be from anywhere. */
-export const tokenOrigin = (start: string): string | undefined =>
-  start.startsWith('/') ? 'a watch cache (the leading slash shows it)' : undefined;
+/** Whether a token's start key shows that a watch cache made it. One without a slash may be from anywhere. */
+export const isFromWatchCache = (start: string): boolean => start.startsWith('/');

@@ -27,7 +27,6 @@ export function listCost(total: ListTotal): Pick<ListTotal, 'requests' | 'durati
 }
 
 /** `Not in these totals: 1 request to check for RangeStream.`; empty if there were no such reads. */
-export function notCountedText(total: OwnReads): string {
-  const reads = describeOwnReads(total);
-  return reads === '' ? '' : `Not in these totals: ${reads}.`;
-}
+export const notInTotalsText = (reads: string): string => reads && `Not in these totals: ${reads}.`;
+
+export const notCountedText = (total: OwnReads): string => notInTotalsText(describeOwnReads(total));

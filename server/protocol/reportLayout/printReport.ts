@@ -93,17 +93,21 @@ export const healthLines = (health: readonly HealthCheck[], width = LINE_WIDTH):
     width,
   );
 
+/** Puts a label at the right edge of the last line, or below it if it does not fit. */
+function withLabel(lines: readonly string[], label: string, width: number): readonly string[] {
+  if (label === '') return lines;
+
+  const last = lines.at(-1) ?? '';
+  const room = width - textWidth(last) - textWidth(label);
+  if (room < GAP) return [...lines, `  ${label}`];
+  return lines.with(-1, `${last}${' '.repeat(room)}${label}`);
+}
+
 function cardLines(card: Card, width: number): string[] {
   const { severity, title, figures, facts = [], nextStep } = card;
   const head = wrapped(title, width, `${MARKS[severity].sign} `, '  ');
-  const [last = '', when] = [head.pop(), cellText(whenAndBasis(card))];
-  const room = width - textWidth(last) - textWidth(when);
-  const isOneLine = when === '' || room >= GAP;
   return [
-    ...head,
-    ...(isOneLine
-      ? [`${last}${' '.repeat(Math.max(room, 0))}${when}`.trimEnd()]
-      : [last, `  ${when}`]),
+    ...withLabel(head, cellText(whenAndBasis(card)), width),
     ...packed(figures, ' · ', '  ', width),
     ...facts.flatMap((fact) => wrapped(fact, width, '  ')),
     ...(nextStep === '' ? [] : wrapped(nextStep, width, '  → ', '    ')),

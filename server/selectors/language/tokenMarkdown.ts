@@ -1,6 +1,6 @@
 /** Continue tokens and other untrusted text as Markdown. */
 import { cellText, truncate } from '#common/text/escape';
-import { tokenOrigin, tokenPosition } from '#common/text/tokenPosition';
+import { isFromWatchCache, tokenPosition } from '#common/text/tokenPosition';
 import type { CutToken } from './cutTokens';
 import type { TokenExplanation } from './explainContinueToken';
 
@@ -40,7 +40,9 @@ export function tokenMarkdown(
   const position = `${where} ${objectText(key, context)}`;
   const remarks = resourceVersion.startsWith('-') ? [LATEST, ...context.remarks] : context.remarks;
   const sentence = `Continues ${position} at ${revisionText(resourceVersion)}.`;
-  const sentences = tokenOrigin(start) ? [sentence, 'A watch cache made this token.'] : [sentence];
+  const sentences = isFromWatchCache(start)
+    ? [sentence, 'A watch cache made this token.']
+    : [sentence];
   return [...sentences, ...remarks.map(escapeMarkdown)].join(' ');
 }
 

@@ -80,7 +80,7 @@ function workedOutRange(run: Run): KeyRange | undefined {
  * run's own requests to etcd show its range, or it was inferred.
  */
 export function keyRangeOf(run: Run): KeyRange | undefined {
-  // Without a selector, a inferred range would only repeat the footer.
+  // Without a selector, an inferred range would only repeat the footer.
   if (run.served) return selectorsOf(run).length > 0 ? workedOutRange(run) : undefined;
 
   const reads = rangeReads(run);

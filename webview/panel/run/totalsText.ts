@@ -4,7 +4,7 @@ import { bytesText, counted, thousands } from '#common/text/numbers';
 import { rowCountText } from '#common/text/rows';
 import { joined } from '#common/text/sentences';
 import { countingReadsText } from '#protocol/costs/etcdCost';
-import { notCountedText } from '#protocol/costs/listCost';
+import { notCountedText, notInTotalsText } from '#protocol/costs/listCost';
 import { hasSkipped } from '#protocol/costs/served';
 import { amountOf } from '#protocol/wording/planFigures';
 import { exactRevision } from '#protocol/wording/queryText';
@@ -24,8 +24,7 @@ export function progressText(run: Run, seconds: number): string {
 
 /** Names the extra reads, such as samples and counts, that the run's shown cost leaves out; empty if none. */
 export function ownReadsText(run: Run): string {
-  const counts = countingReadsText(run.etcdCost);
-  return counts === '' ? notCountedText(ownReadsOf(run)) : `Not in these totals: ${counts}.`;
+  return notInTotalsText(countingReadsText(run.etcdCost)) || notCountedText(ownReadsOf(run));
 }
 
 /** Counts a run's objects in words: `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */

@@ -1,7 +1,7 @@
 /** The continue tokens of the run, one page at a time. */
 import type { VNode } from 'preact';
 import { thousands } from '#common/text/numbers';
-import { tokenOrigin, tokenPosition } from '#common/text/tokenPosition';
+import { isFromWatchCache, tokenPosition } from '#common/text/tokenPosition';
 import { afterPageTexts } from '../../run/afterPage';
 import { hasNextPage, isRunning, type Run } from '../../run/run';
 import {
@@ -33,7 +33,7 @@ function validityText({ resourceVersion, onEtcd, checkedAt }: CheckedToken, run:
 /** Has no text, and so is left out, unless the start key shows where the token came from. */
 export const originRow = (start: string): Fact => [
   'From',
-  tokenOrigin(start) ? 'A watch cache' : '',
+  isFromWatchCache(start) ? 'A watch cache' : '',
 ];
 
 function answerRows(answer: RunTokenAnswer | null, run: Run): Fact[] {
