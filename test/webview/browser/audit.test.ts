@@ -463,7 +463,9 @@ describe.skipIf(noBrowser)('the audit page', () => {
 
   it('names the cluster that the sizes came from', async () => {
     const { page, show, sent } = await open();
-    await button(page, 'Add object sizes…').click();
+    const add = button(page, 'Add object sizes…');
+    expect(await add.getAttribute('title')).toMatch(/^A log has no object counts/);
+    await add.click();
     await show(auditReport(finishedAudit(), { cluster: 'prod' }));
     await page.getByText('Object counts and sizes are from prod').waitFor();
     await button(page, 'Remove object sizes').click();

@@ -59,6 +59,30 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
     expect(panel.faults).toEqual([]);
   });
 
+  it('lists again once the keys are chosen, but not if the user cancels', async () => {
+    const panel = await open();
+    const { host } = panel;
+    const failure = {
+      code: 'unreadable',
+      sentence: 'Encrypted.',
+      needsEncryptionConfig: true,
+    } as const;
+    host.list = () => Promise.resolve(data.done({ failure }));
+    host.handlers.connect = () => Promise.resolve(data.onDamagedSnapshot());
+    await panel.press('Run');
+    await panel.press('Choose EncryptionConfiguration…');
+    await panel.settled();
+    expect(host.called('list')).toHaveLength(1);
+
+    host.handlers.connect = async () => {
+      const status = Object.assign(data.onDamagedSnapshot(), { connectionNumber: 77 });
+      await host.tell('status', status);
+      return status;
+    };
+    await panel.press('Choose EncryptionConfiguration…');
+    await expect.poll(() => host.called('list')).toHaveLength(2);
+  });
+
   it('fits a narrow panel, where Tab still leads from Run to the rows', async () => {
     const panel = await open({ width: 360, height: 700 });
     await panel.press('Run');

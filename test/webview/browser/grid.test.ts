@@ -54,6 +54,7 @@ describe.skipIf(noBrowser)('the grid', () => {
     const labels = page.getByRole('menuitemcheckbox', { name: /^label:/ });
     await panel.button('Columns').click();
     expect(await labels.count()).toBe(10);
+    expect(await page.getByRole('menu').getByRole('separator').count()).toBe(2);
     await labels.first().click();
     await panel.button('label:tier').waitFor();
     host.handlers.pickLabel = () => Promise.resolve('rare-39');

@@ -74,6 +74,16 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     expect(faults).toEqual([]);
   });
 
+  it('says that a watch cache made the token', async () => {
+    await open();
+    const token = encodeTokenFields('meta.k8s.io/v1', 77n, '/registry/pods/web/a\0');
+    panel.host.list = () => Promise.resolve(data.done({ total: data.total({ continue: token }) }));
+    await panel.run();
+    await panel.tab('Continue token').click();
+    await hasRows('resourceVersion 77');
+    expect(await panel.page.getByRole('row', { name: 'From A watch cache' }).count()).toBe(1);
+  });
+
   it('decodes the token for the list that ran, and only once the tab is open', async () => {
     await open();
     await panel.run();

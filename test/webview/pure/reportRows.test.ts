@@ -3,14 +3,17 @@ import { expect, it, vi } from 'vitest';
 import { ProgramTable } from '../../../webview/audit/programs';
 import { actionOf } from '../../../webview/usage/resourceTree';
 
-it('offers to measure a resource whose objects were not read, and not to list it', () => {
-  const list = { resource: 'pods', namespace: '' };
+it.each([
+  ['pods', 'Measure pods'],
+  ['secrets', 'Measure secrets, which downloads their values'],
+])('offers to measure %s whose objects were not read, and not to list them', (resource, title) => {
+  const list = { resource, namespace: '' };
   const bar = { live: 1, history: 0, margin: 0, isEstimated: false };
-  const cells = [{ value: 'pods', text: 'pods', certainty: 'measured' }] as const;
+  const cells = [{ value: resource, text: resource, certainty: 'measured' }] as const;
   const send = vi.fn();
   const action = actionOf({ cells, item: { bar, list, measure: list } }, send);
   action?.run();
-  expect(action?.title).toBe('Measure pods');
+  expect(action?.title).toBe(title);
   expect(send.mock.calls).toEqual([[{ kind: 'measure', list }]]);
 });
 

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { Services } from '#client/commands/services';
 import { SourceCommands } from '#client/commands/sourceCommands';
+import { prompts } from '#client/connections/prompts';
 import { commands } from '#protocol/names';
 import { contextSource } from '#protocol/connections/sources';
 import { window } from '#test/vscode/fake';
@@ -151,6 +152,17 @@ it('connects to nothing for a report if the user picks no source', async () => {
   const { connections, usage, handlers } = setup();
   window.showQuickPick.mockResolvedValue(undefined);
   await handlers[commands.showUsage](undefined);
+  await handlers[commands.showNamespaceUsage](undefined);
+  expect(askText).not.toHaveBeenCalled();
   expect(connections.ensureOpen).not.toHaveBeenCalled();
   expect(usage.show).not.toHaveBeenCalled();
+});
+
+it('names the connection when it asks again for its endpoints', async () => {
+  await prompts.endpoints(undefined);
+  await prompts.endpoints({ name: 'prod', endpoints: 'a:1', sentence: 'No answer.' });
+  expect(askText.mock.calls).toMatchObject([
+    [{ title: 'etcd LIST: New etcd connection (1/2)' }],
+    [{ title: 'etcd LIST: Endpoints of "prod"', prompt: 'No answer.', value: 'a:1' }],
+  ]);
 });

@@ -105,14 +105,19 @@ it('offers a recovery only for a deleted Kubernetes object whose last state is s
 
 it('marks a deleted object that exists again', async () => {
   const change = { revision: '8', type: 'deleted', key: '/a', name: 'a' };
-  const changes = [change, { ...change, existsAgain: true }];
+  const changes = [
+    change,
+    { ...change, existsAgain: true },
+    { ...change, existsAgain: true, namespace: 'web' },
+  ];
   const request = vi.fn().mockResolvedValue({ ...history, changes });
   const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   await view.show({ handle, resource: 'pods' });
-  expect(view.getChildren().slice(0, 2)).toMatchObject([
+  expect(view.getChildren().slice(0, 3)).toMatchObject([
     { label: 'a', description: '/a · deleted at revision 8', iconPath: { id: 'diff-removed' } },
     { description: 'exists again · /a · deleted at revision 8', iconPath: { id: 'check' } },
+    { description: 'exists again in web · /a · deleted at revision 8' },
   ]);
 });
 

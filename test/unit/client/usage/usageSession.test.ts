@@ -235,6 +235,15 @@ describe("a resource's page", () => {
     expect(lsp.asked).toHaveLength(2);
   });
 
+  it('names a whole namespace in its title and before a large read', async () => {
+    const { session } = setupLarge('web', '');
+    await session.refresh();
+    expect(session.title).toBe('What fills namespace web: prod');
+    expect(window.showWarningMessage.mock.lastCall?.[0]).toMatch(
+      /^Read all objects in namespace web of prod\? .* more than 300 MB/,
+    );
+  });
+
   it("is read to open a row on a namespace's page, which may lack that row's objects", async () => {
     const { session, lsp } = setupLarge(scope.namespace, '');
     window.showWarningMessage.mockResolvedValue('Read all');

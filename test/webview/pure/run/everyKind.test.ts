@@ -12,7 +12,7 @@ import { emptyQuery, firstExtent } from '../../../../webview/panel/query/query';
 import { didSameJob, figuresOf, runLabel } from '../../../../webview/panel/run/pinnedRun';
 import { hasNextPage, isCutOff, progressOf } from '../../../../webview/panel/run/run';
 import { restoredRun, savedRun } from '../../../../webview/panel/run/savedRun';
-import { rowsText } from '../../../../webview/panel/run/totalsText';
+import { objectsText, rowsText } from '../../../../webview/panel/run/totalsText';
 import { initialState } from '../../../../webview/panel/state';
 import { Store } from '../../../../webview/panel/store';
 import { rowMenuEntries } from '../../../../webview/panel/views/rows/rowMenu';
@@ -91,6 +91,10 @@ it('is complete without a gap, and counts each request once', async () => {
   expect(rowsText(run)).toBe('2 rows · complete');
   expect(progressOf(run)).toMatchObject({ requests: 9, bytes: 230_000 });
   expect(didSameJob(figuresOf(run), figuresOf(run))).toBe(true);
+});
+
+it('counts objects, not keys', async () => {
+  expect(objectsText(2, (await listed([])).run)).toBe('2 objects');
 });
 
 it('shows a gap in the footer, to a screen reader, beside a pin and after a reload', async () => {
