@@ -13,6 +13,12 @@ import { runCommand } from '#test/processes/inProcess';
 import { useServer } from '#test/processes/lspClient';
 import { askTool } from './mcp/ask';
 
+// A lower limit keeps a namespace that needs consent small.
+vi.mock('#engine/sources/usage/readBudget', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  MAX_USUAL_BYTES: 2_000_000,
+}));
+
 const many = (length: number, each: (i: number) => KubeJson): KubeJson[] =>
   Array.from({ length }, (_, i) => each(i));
 const writtenBy = (manager: string) => ({ managedFields: [{ manager }] });
@@ -255,6 +261,13 @@ describe('a large namespace', () => {
   it('gets no further request after a no', async () => {
     const no = new Error('no');
     expect(await measure(10_000, () => Promise.reject(no))).toMatchObject({ usage: no, pages: 1 });
+  });
+
+  it('stops without a terminal, and says how to read less', async () => {
+    const { usage } = await cluster(ledgers(70, 40));
+    const { stdout, stderr } = await usage();
+    expect(stdout).toBe('');
+    expect(stderr).toMatch(/usage has read about .* use --yes, or name a resource/);
   });
 
   it('is read on only after a yes in a terminal', async () => {

@@ -85,6 +85,17 @@ describe('the chart of failures that last to the end of the log', async () => {
     expect(marks).toHaveLength(failed.match(/[▁-█]/g)?.length ?? 0);
   });
 
+  it("tells the API server's own requests from those that it serves", () => {
+    const caller = 'kube-apiserver';
+    const programs = report.programs.map((each) =>
+      each.name === 'saver' ? { ...each, name: caller } : each,
+    );
+    const findings = report.findings.map((finding) => ({ ...finding, caller }));
+    expect(chartLines({ ...report, programs }, findings, false).join('\n')).toContain(
+      'API server as client: failed',
+    );
+  });
+
   it("has a line for a finding's program only if its own requests failed", () => {
     expect(linesFor('saver').join('\n')).toContain('saver: failed');
     expect(linesFor('reader').join('\n')).not.toContain('reader');

@@ -261,6 +261,24 @@ describe('the time of slow answers', () => {
     expect(health[0]?.text).toContain('but 2.0 s for some requests');
   });
 
+  it('is mentioned beside a median that is nearly as high', async () => {
+    const { health } = await reportOn(
+      { ...writes, every: 0.5, ms: 180 },
+      {
+        program: 'heron',
+        request: `get ${SHOP}/configmaps/web-#`,
+        copies: 600,
+        to: END,
+        every: 1,
+        ms: (at) => (at >= FROM && at < TO ? 500 : 3),
+      },
+    );
+    expect(health[0]).toEqual({
+      status: 'trouble',
+      text: 'latency 180 ms, but some requests are slow',
+    });
+  });
+
   it('is called an average, beside the count', async () => {
     const ms = (at: number) => (at >= FROM && at < TO ? 2000 + 4000 * (at % 2) : 15);
     const [finding] = (await reportOn(...atRest(END, 30), { ...writes, ms })).findings;

@@ -85,6 +85,19 @@ apiserver_request_duration_seconds_sum{${labels}} ${n * count * seconds}
   expect(card?.figures.at(-1)).toBe('gets of ConfigMaps took 57 % of request time');
 });
 
+it('calls gets of /api and /apis API discovery', () => {
+  const series = (resource: string, subresource: string, seconds: number): string => {
+    const labels = `group="",resource="${resource}",subresource="${subresource}",verb="GET"`;
+    return `apiserver_request_total{code="200",${labels}} 20
+apiserver_request_duration_seconds_count{${labels}} 20
+apiserver_request_duration_seconds_sum{${labels}} ${seconds}
+`;
+  };
+
+  const scrape = read(series('', '/apis', 0.06) + series('', '/api', 0.04));
+  expect(metricsReport([scrape], [], options).verdict.headline).toContain('of API discovery took');
+});
+
 it("names the writes of a resource once, also if some are the API server's own", () => {
   const series = (verb: string, resource: string, seconds: number): string => {
     const labels = `group="",resource="${resource}",verb="${verb}"`;

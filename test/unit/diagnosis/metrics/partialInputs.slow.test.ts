@@ -442,3 +442,10 @@ describe('usage of what etcd prints', () => {
     expect(health?.[0]?.text).toContain(fullness);
   });
 });
+
+it("explains the API server's own leases among the most written resources", () => {
+  const { tables } = usage(`apiserver_storage_objects{resource="pods"} 10
+etcd_requests_total{group="",resource="apiServerIPInfo",operation="update"} 900
+`);
+  expect(tables.at(-1)?.rows[0]?.cells[0]?.text).toBe("apiServerIPInfo (API server's heartbeats)");
+});

@@ -503,3 +503,10 @@ it.each([
   expect(mostRewritten.map(({ key }) => key)).toEqual(keys);
   expect(report.total.keys).toBe(keys.length);
 });
+
+it('does not repeat the one measured namespace below each resource', async () => {
+  const { report } = await explain({}, '', 'web');
+  const [row] = etcdReport(report, { top: 'page' }).tables[0]?.rows ?? [];
+  expect(row?.item?.list).toEqual({ resource: 'pods', namespace: 'web' });
+  expect(row?.children ?? []).toEqual([]);
+});

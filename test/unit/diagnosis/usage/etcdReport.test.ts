@@ -112,3 +112,17 @@ it.each([
   const narrowed = etcdUsage(resources, { isNarrowed: true, missingNamespace: 'shop' });
   expect(etcdReport(narrowed, page).notes).toContain(`The namespace shop ${words}.`);
 });
+
+it("says whether the largest part's share includes old revisions", () => {
+  const verdictWith = (historyBytes: number): string => {
+    const sizes = totals(200, 9000, historyBytes);
+    const none = { objects: 0, examples: 0, bytes: 0 };
+    const place = { resource: 'pods', namespace: '', isOutside: false };
+    const groups = [{ ...sizes, ...place, large: none, huge: none }];
+    const pods = etcdUsage([resourceUsage('pods', 9000, [], historyBytes)], { groups });
+    return etcdReport(pods, page).verdict.join(' ');
+  };
+
+  expect(verdictWith(1000)).toContain('including old revisions');
+  expect(verdictWith(0)).not.toContain('including old revisions');
+});

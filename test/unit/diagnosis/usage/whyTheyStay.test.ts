@@ -204,6 +204,37 @@ describe('a pile-up', () => {
     expect(findings.map(({ facts }) => facts?.[0])).toEqual(fact ? [fact] : []);
   });
 
+  it('counts a single finished object in the singular', async () => {
+    const { printed } = await measure([
+      ...large('pods/yard/web-', pod('Running', {}, 90)),
+      { path: 'pods/yard/web-60', object: pod('Failed', {}, 90) },
+    ]);
+    expect(printed).toContain('1 of these 61 pods has finished.');
+  });
+
+  it.each([
+    ['web-', true],
+    ['other-', false],
+  ])('has the deletions of %s* in its card: %s', async (stem, isInCard) => {
+    const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['x.io/hold'] };
+    const { findings, printed } = await measure([
+      ...large('configmaps/yard/web-'),
+      ...many(5, `configmaps/yard/${stem}10`, { metadata }),
+    ]);
+    const sentence = '5 of the 65 configmaps are being deleted.';
+    expect(printed).toContain(sentence);
+    expect(findings[0]?.facts?.includes(sentence)).toBe(isInCard);
+  });
+
+  it("does not repeat a resource's facts under its second card", async () => {
+    const { findings, printed } = await measure([
+      ...many(200, 'configmaps/yard/web-', { metadata: OWNED, data: text(90) }),
+      ...many(6, 'configmaps/dock/atlas-', { data: text(900) }),
+    ]);
+    expect(findings).toHaveLength(2);
+    expect(printed.match(/6 of the 206 configmaps have no ownerReferences/g)).toHaveLength(1);
+  });
+
   it('says that a writer of few large objects wrote the bytes, and not the objects', async () => {
     const { findings } = await measure([
       ...many(1000, 'configmaps/yard/day-0', { metadata: WRITTEN }),
@@ -280,6 +311,23 @@ describe('the page', () => {
     );
   });
 
+  it('counts the managers of the one object that has large managedFields', async () => {
+    const managedFields = ['ash', 'elm'].map((manager) => ({ manager, fieldsV1: text(600) }));
+    const { printed } = await measure([
+      { path: 'configmaps/yard/board', object: { metadata: { managedFields } } },
+      map('rules', { alerts: text(110) }),
+      map('cities', { list: text(110) }),
+    ]);
+    expect(printed).toMatch(/In ConfigMap yard\/board, [^%]*% of the JSON, with 2 managers\./);
+  });
+
+  it('shows at most three of a family that spans namespaces', async () => {
+    const { usage } = await measure(
+      ['dock', 'yard'].flatMap((place) => many(4, `configmaps/${place}/day-`, { data: text(3) })),
+    );
+    expect(usage.largestObjects.filter(({ isSurplus }) => !isSurplus)).toHaveLength(3);
+  });
+
   it('shows the families first, and at most three of each among the largest objects', async () => {
     const owned = ['ash', 'elm', 'fir', 'oak'].map((name) => ({
       path: `configmaps/yard/${name}`,
@@ -316,6 +364,11 @@ describe('the total of the revisions', () => {
       'Of that, configmaps have 67 %, such as ConfigMap yard/pulse-1, by kneader.',
     );
     expect(await totalOf('pods', 'pods', 'configmaps', 'configmaps')).not.toContain('Of that');
+  });
+
+  it('names a prefix as the place of its keys', async () => {
+    const outside = histories('a', 'b', 'c').map((each, i) => ({ ...each, key: `/vault/k${i}` }));
+    expect((await measure([], {}, outside)).printed).toContain('Of that, keys below /vault/ have');
   });
 
   it.each(['leases', 'minions', 'events', 'masterleases'])('skips %s', async (resource) => {
