@@ -310,6 +310,17 @@ it("completes and checks the panel's selector from the saved files, without a co
   ]);
 });
 
+it("finds the panel's typo in a namespace's files only if it lists that one, or all", async () => {
+  const { client } = await editor({
+    'pod.yaml': pod('cart').replace('metadata:', 'metadata:\n  namespace: shop'),
+  });
+  const check = (namespace: string) =>
+    client.request('etcdList/checkMatches', query({ namespace, labelSelector: 'app=crat' }));
+  await expect.poll(() => check('shop')).toHaveLength(1);
+  expect(await check('')).toMatchObject([{ fixes: [{ text: 'app=cart' }] }]);
+  expect(await check('web')).toEqual([]);
+});
+
 it('shows that the workspace is being read', async () => {
   const { open, progress } = await editor({ 'pod.yaml': pod('cart') });
   await open('service.yaml', SERVICE);

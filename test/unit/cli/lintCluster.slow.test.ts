@@ -266,6 +266,7 @@ describe('a changed selector of a workload', () => {
   it.each([
     ['overlay', { files: overlay('namePrefix: prod-') }],
     ['overlay', { files: overlay('labels: [{pairs: {a: b}}]'), only: 'base' }],
+    ['overlay', { files: { 'a.yaml': [{ ...cart, spec: { selector: { matchLabels: wider } } }] } }],
     ['duplicate', { files: { 'a.yaml': changed, 'b.yaml': changed } }],
     ['template', { files: { 'a.yaml': [deployment('cart', wider, { v: '${VERSION}' })] } }],
   ])('is not compared if we do not know what is applied: %s', async (reason, options) => {

@@ -137,6 +137,12 @@ it.each([
   expect(output).toContain('0 errors, 1 warning');
 });
 
+it('marks the selector of a PodMonitor that was not compared', async () => {
+  const line = stringify(monitor).split('\n').indexOf('  selector:') + 1;
+  const { output } = await lint(failing('/podmonitors', 403), [fileWith(monitor)]);
+  expect(output).toMatch(new RegExp(`all\\.yaml:${line}:3.*This PodMonitor was not compared`));
+});
+
 it.each(['shop', 'not-yet-created'])(
   'does not warn on a policy in %s if only other namespaces are forbidden',
   async (name) => {

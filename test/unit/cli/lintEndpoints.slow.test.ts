@@ -257,6 +257,19 @@ describe('in a Kustomize build', () => {
       'a patch renames the Endpoints',
       withOverlay(BOTH, operate('Endpoints', 'op: replace, path: /metadata/name, value: old')),
     ],
+    [
+      'a patch fills the endpoints of a ServiceMonitor',
+      withOverlay(
+        SELECTING +
+          object(
+            'ServiceMonitor',
+            'db',
+            'spec: {selector: {matchLabels: {a: b} } }',
+            'monitoring.coreos.com/v1',
+          ),
+        operate('ServiceMonitor', 'op: add, path: /spec/endpoints, value: [port: web]'),
+      ),
+    ],
     ['Flux may patch the build', withOverlay(OUTSIDE, LABELS, { 'flux.yaml': FLUX })],
     [
       'another overlay has the Endpoints',

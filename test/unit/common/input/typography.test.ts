@@ -50,6 +50,10 @@ describe('text copied from a web page', () => {
     ['\u001b[32mkubectl get pods\u001b[0m', 'Replace a colour code'],
     ['kubectl get pods \u2013A', 'Replace the dash'],
     ['kubectl get pods -A -l \u201capp=web\u201d', 'Curly quotes are not allowed in a selector.'],
+    [
+      'kubectl get pods -A --field-selector \u201cstatus.ready=true\u201d',
+      'Curly quotes are not allowed in a selector.',
+    ],
     ["kubectl get pods -A -l 'app=$(APP)'", '`$(APP)` was not replaced before this selector'],
     [
       'kubectl get events -A --field-selector type=warning',

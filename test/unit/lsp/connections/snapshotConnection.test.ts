@@ -3,8 +3,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
+import { toHex, utf8 } from '#common/cluster/bytes';
 import { boltFile } from '#test/backups/boltWriter';
-import { list, query, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
+import { startSavedDemo } from '#test/backups/savedDemo';
+import { object } from '#test/objects/kubeObjects';
+import { connectTo, list, query, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 import { tempFolder } from '#test/tempFolder';
 
 const server = useServer();
@@ -34,6 +37,23 @@ it('lists and measures a snapshot, and claims nothing about RangeStream', async 
     'pods',
     2,
   ]);
+});
+
+it("does not judge a saved Pod's grace period by today's time", async () => {
+  const { endpoint, put, save } = await startSavedDemo();
+  const key = '/registry/pods/shop/a';
+  const deleted = { deletionTimestamp: '2020-01-02T03:04:05Z' };
+  put(key, JSON.stringify(object('v1 Pod', 'a', undefined, deleted)));
+
+  const client = await server.start();
+  const params = { key: toHex(utf8(key)), revision: '', resource: 'pods', reveal: false };
+  const problems = async () =>
+    (await client.request('etcdList/openObject', { ...params, summaryOnly: true })).problems;
+
+  await connectTo(client, endpoint);
+  expect(JSON.stringify(await problems())).toContain('past its grace period');
+  await client.request('etcdList/connectSnapshot', { path: save() });
+  expect(await problems()).toEqual([]);
 });
 
 it('opens a snapshot whose SHA-256 does not match, and says so', async () => {

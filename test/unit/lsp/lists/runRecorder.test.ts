@@ -95,6 +95,13 @@ it('marks the requests of an interrupted page in a list through an API server', 
   expect(run.end(stopped).interrupted).toEqual([1]);
 });
 
+it('marks no request as interrupted if the list succeeds', () => {
+  const run = recorder();
+  run.endPage({ ...total, requests: 1 });
+  run.endList({ ...total, requests: 2 }, false);
+  expect(run.end(undefined).interrupted).toEqual([]);
+});
+
 it('shows no token for a stored run that reached its end', () => {
   expect(toRunRecord(toHistoryEntry(endOnePage(recorder(), ''))).tokens).toEqual([]);
 });

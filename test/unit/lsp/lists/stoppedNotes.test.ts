@@ -96,7 +96,8 @@ it('reads a Namespace not after Stop, but once the run has gone on', async () =>
   expect(notes).toEqual([expect.stringMatching(/^The namespace shop is Terminating/)]);
 });
 
-it('keeps the run of a snapshot that is replaced after a Pod that is being deleted', async () => {
+/** Lists two Pods that are being deleted, from a snapshot that is replaced after the first page. */
+async function listReplacedSnapshot(limit: string): Promise<RunRecord> {
   const { put, save } = await startSavedDemo();
   for (const name of ['a', 'b']) {
     put(`/registry/pods/shop/${name}`, JSON.stringify(object('v1 Pod', name, undefined, HELD)));
@@ -106,12 +107,19 @@ it('keeps the run of a snapshot that is replaced after a Pod that is being delet
   const client = await server.start();
   await client.request('etcdList/connectSnapshot', { path });
 
-  // The file changes once the rows of the first page have arrived.
   const spy = vi.spyOn(RunRecorder.prototype, 'addUnreadable');
   onTestFinished(() => spy.mockRestore());
   spy.mockImplementationOnce(() => writeFileSync(path, 'another file'));
 
-  const run = await listOnAnySource(client, { resource: 'pods', limit: '1' }, { follow: true });
+  return listOnAnySource(client, { resource: 'pods', limit }, { follow: true });
+}
+
+it('keeps the run of a snapshot that is replaced after a Pod that is being deleted', async () => {
+  const run = await listReplacedSnapshot('1');
   expect(run).toMatchObject({ total: { returned: 1 }, notes: [] });
   expect(run.failure?.sentence).toMatch(/changed/);
+});
+
+it('calls no run complete whose note is lost with a replaced snapshot', async () => {
+  await expect(listReplacedSnapshot('5')).rejects.toThrow(/changed/);
 });
