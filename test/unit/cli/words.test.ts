@@ -16,6 +16,7 @@ import { utf8 } from '#common/cluster/bytes';
 import { ConnectionConfigError } from '#engine/etcd/configError';
 import { EtcdError } from '#engine/etcd/errors';
 import { translateFailure } from '#engine/etcd/translate';
+import { TransformError } from '#engine/kube/decode/errors';
 import { cacheFull } from '#engine/store/cache/contents';
 import { Readiness } from '#engine/store/cache/readiness';
 import { StoreError, type StoreErrorCode } from '#engine/store/errors';
@@ -223,6 +224,16 @@ describe('describeError', () => {
     expect(lines(11)[11]).toBe('  … 1 more');
     expect(lines(100, 101)[0]).toMatch(/^100 objects cannot be read, and the list ended there; /);
     expect(lines(3).join('')).not.toContain('\u001b');
+  });
+
+  it('says only once how to read encrypted objects', () => {
+    const error = new TransformError('m', 'noConfig', 'aescbc', 'key1');
+    const objects = ['a', 'b'].map((name) => ({ key: utf8(`/registry/secrets/v/${name}`), error }));
+    const { text } = describeError(new StoreError({ code: 'storeRead', message: 'm', objects }));
+    expect(text.split('\n').slice(1)).toEqual([
+      '  /registry/secrets/v/a cannot be read: encrypted by aescbc (key1). Add --encryption-config FILE to read it',
+      '  /registry/secrets/v/b cannot be read: encrypted by aescbc (key1)',
+    ]);
   });
 
   it('exits with 3 for a compaction error from the etcd client too', () => {

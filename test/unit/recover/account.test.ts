@@ -564,6 +564,11 @@ describe('the commands', () => {
     expect(text(objects).includes('For NAMESPACE, write')).toBe(namespaces.includes('NAMESPACE'));
   });
 
+  it('leave the namespace of a StatefulSet to stop open if there are several', () => {
+    const objects = [volume('a', 'Delete', 'bank'), volume('b', 'Delete', 'shop')];
+    expect(text(objects)).toContain('patch statefulset/NAME --namespace=NAMESPACE ');
+  });
+
   it('name 500 volumes on one line', () => {
     const volumes = Array.from({ length: 500 }, (_, i) => volume(`disk-${i}`, 'Delete'));
     const counts = commands(volumes).map((line) => line.split(' pv/').length - 1);

@@ -47,6 +47,14 @@ describe("etcd's pages", () => {
     );
   });
 
+  it('are only a comparison if the watch cache answers', async () => {
+    // The watch cache begins its start key with a slash.
+    const token = Buffer.from(start.toString().replace('"a', '"/a')).toString('base64url');
+    const cached = script.replace('v1.30.2', 'v1.34.0').replace(start.toString('base64url'), token);
+    const { said } = await run(cached, [...get, '--limit=1']);
+    expect(said).toContain('Without a cache, the API server would ask etcd for these pages:');
+  });
+
   it('have the share of evaluated keys only with --verbose', async () => {
     expect((await list('--limit=1', '--verbose')).said).toContain('would evaluate 7 of 20 keys');
     expect((await list('--limit=1')).said).not.toContain('7 of 20 keys');

@@ -41,6 +41,13 @@ it('has the mean size for a namespace that has all objects', () => {
   expect(costOf('namespaces/porch/secrets', counted(120)).etcd.bytes?.likely).toBeCloseTo(4e6, -1);
 });
 
+it('says in the singular that the only object was read', () => {
+  const cost = { requests: 1, keys: 1, bytes: 500 };
+  const source = { kind: 'measured', objects: 1, places: 1, unreadable: 0, cost } as const;
+  const { text } = findBasis(undefined, facts, { ...counted(1), source });
+  expect(text).toBe('a count of 1 object, which was read');
+});
+
 it('sizes the matches in etcd apart from the other objects', () => {
   const place = { objects: 120, matched: 2, bytes: 4_000_000, addedBytes: 0, matchedBytes: 20_000 };
   const cost = { requests: 1, keys: 120, bytes: 4_000_000 };

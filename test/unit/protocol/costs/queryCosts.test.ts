@@ -99,6 +99,10 @@ it('drops STATE if all are done, and the columns without a figure, also from the
   ]);
 });
 
+it('explains the columns of our run if no API server serves the lists', () => {
+  expect(queryCostTable([prefix])).toContain('KEYS read from etcd, REQUESTS sent to etcd');
+});
+
 it('keeps the figures within 60 columns for a long resource', () => {
   const [, line] = queryCostTable([
     { ...pods, resource: '/registry/example.com/widgets/' },
@@ -134,6 +138,10 @@ it('ranks by our run, and names no server, if none could send any of the lists',
   expect(leaders(prefix)).toEqual([
     'Query that reads the most keys from etcd: line 9, /app/, 900 keys read, 2 rows returned',
   ]);
+});
+
+it('names one key in the singular', () => {
+  expect(leaders(row(9, '/app/', ours({ keys: 1 })))[0]).toContain(', 1 key read, ');
 });
 
 it('names a leader for each range of versions that has its own', () => {

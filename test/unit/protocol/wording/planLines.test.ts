@@ -59,6 +59,12 @@ it('dashes an either-or, and wraps what arrived to fit', () => {
   ]);
 });
 
+it('names one cached object in the singular', () => {
+  const lane: Lane = { is: 'exact', work: { ...cached.work, scanned: 1 } };
+  const drawing = drawPlan({ ...onEtcd, yours: { ...server, lane } }, { columns: 80 });
+  expect(drawing?.[1]).toMatch(/would scan 1 cached object$/);
+});
+
 it('wraps what the server does in a narrow terminal', () => {
   expect(drawPlan(onEtcd, { columns: 72 })?.slice(1, 3)).toEqual([
     '     assuming default settings  would scan 20,000 cached',
@@ -174,6 +180,14 @@ it.each<[Lane, YourServer['settings'], string, string, string]>([
   const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings, lane } });
   expect(yours).toMatchObject({ keys: label, basis });
   expect(yours?.evidence).toContain(evidence);
+});
+
+it.each<[string, Lane]>([
+  ['either may have', byVersion(fromEtcd, cached)],
+  ['both have', { is: 'exact', work: { servedBy: 'both', keys: 700, scanned: 9 } }],
+])('does not claim that replies showed who answered if %s', (_, lane) => {
+  const [yours] = laneLabels({ ...onEtcd, yours: { ...server, settings: 'replies', lane } });
+  expect(yours?.evidence).toBe('');
 });
 
 it.each<[Lane, string]>([
