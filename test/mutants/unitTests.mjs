@@ -1,4 +1,4 @@
-// Runs files of `npm test` and of the stage `large` on source that has switches. The working tree stays as it is.
+// Runs files of `npm test`, `large` and `linux` on source that has switches. The working tree stays as it is.
 // A trial is one run of one file: `{ file, off, tests, testTimeout }`. `off` is a condition's ID, and
 // `tests` limits it to some of the file's tests.
 import { join, relative, sep } from 'node:path';
@@ -8,6 +8,7 @@ import { root } from '../../scripts/setup.mjs';
 import { PROJECTS } from '../coverage/floors.mjs';
 import { addSwitches } from './conditions.mjs';
 
+const UNIT_PROJECTS = [...PROJECTS, 'page', 'linux', 'large', 'large-mocked'];
 /** A file hangs if it takes this much longer than twice the limit of one test. */
 const LOAD_LIMIT_MS = 60_000;
 
@@ -42,7 +43,7 @@ async function startVitest(conditions, reporter) {
   const configFile = join(root, 'vitest.config.mts');
   const { config } = await loadConfigFromFile({ command: 'serve', mode: 'test' }, configFile);
   const projects = config.test.projects
-    .filter(({ test }) => [...PROJECTS, 'page', 'large', 'large-mocked'].includes(test.name))
+    .filter(({ test }) => UNIT_PROJECTS.includes(test.name))
     .map(({ test }) => ({
       plugins: [switchesPlugin(conditions)],
       test: {
