@@ -95,6 +95,28 @@ describe('what is read', () => {
   });
 });
 
+describe('the writers of objects with one name', () => {
+  const reports = (count: number, stem: string, manager: string, kB: number): KubeJson[] =>
+    many(count, (i) =>
+      object(
+        'v1 ConfigMap',
+        `report-${stem}${i}`,
+        { a: 'x'.repeat(1000 * kB) },
+        writtenBy(manager),
+      ),
+    );
+
+  it.each([
+    ['two, if few large objects have the bytes', 1, 'bulk', 'bulk by size, drip by count'],
+    ['one, if it wrote the large and the small', 1, 'drip', 'drip'],
+    ['one, if another wrote only a few small objects', 0, 'bulk', 'drip'],
+  ])('are %s', async (_, MB, manager, cell) => {
+    const objects = [...reports(300, '1', 'drip', 0), ...reports(2, '9', manager, 700 * MB)];
+    const { stdout } = await (await cluster(objects)).usage();
+    expect(stdout).toMatch(new RegExp(`named report-\\* in shop +302 .*  ${cell}$`, 'm'));
+  });
+});
+
 describe('Secrets', () => {
   it('have an unknown size in every format, and shares say that they leave them out', async () => {
     const { usage, json } = await cluster([...ledgers(6, 1), ...release('gate', 20)]);
@@ -129,7 +151,7 @@ describe('Secrets', () => {
       {
         title: 'ledgers named day-* pile up in shop',
         figures: expect.arrayContaining([
-          '100 % of the data read, without Secrets (1.2 MB)',
+          '100 % of the data read (1.2 MB), not counting Secrets',
         ]) as string[],
       },
     ]);
@@ -216,9 +238,9 @@ describe('a kind that cannot be read', () => {
 
   it('does not call a namespace empty if every kind was refused', async () => {
     const { usage } = await cluster([], answering(/\/namespaces\/[^/]+\/[^/?]+\?/));
-    expect((await usage('--yes')).text).toMatch(
-      /^No kind could be read, so the content is unknown/,
-    );
+    const { text, code } = await usage('--yes');
+    expect(text).toMatch(/^No kind could be read, so the content is unknown/);
+    expect(code).toBe(1);
   });
 });
 

@@ -62,7 +62,7 @@ describe('on a context', () => {
     expect(text).toMatch(
       /^The resource configmaps has 31 objects in 2 namespaces, with [\d.]+ kB of JSON. The largest is ConfigMap south\/atlas, with 50.1 kB./,
     );
-    expect(text).toMatch(/NEWEST WRITER owned by Ledger open in north 30 .* ago/);
+    expect(text).toMatch(/NEWEST MAIN WRITER owned by Ledger open in north 30 .* ago/);
     expect(text).not.toContain('HISTORY');
     expect(stderr).toContain('read 31 objects');
   });

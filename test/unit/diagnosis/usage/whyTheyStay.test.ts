@@ -235,15 +235,18 @@ describe('a pile-up', () => {
     expect(printed.match(/6 of the 206 configmaps have no ownerReferences/g)).toHaveLength(1);
   });
 
-  it('says that a writer of few large objects wrote the bytes, and not the objects', async () => {
+  it.each([
+    ['dumper', 'most bytes written by dumper, most objects by packer'],
+    ['packer', 'most bytes written by packer'],
+  ])('names who wrote a few large objects, %s, and who the many', async (manager, figure) => {
     const { findings } = await measure([
       ...many(1000, 'configmaps/yard/day-0', { metadata: WRITTEN }),
       ...many(60, 'configmaps/yard/day-9', {
-        metadata: { managedFields: [{ manager: 'dumper' }] },
+        metadata: { managedFields: [{ manager }] },
         data: text(90),
       }),
     ]);
-    expect(findings.map(({ figures }) => figures.at(-1))).toEqual(['most bytes written by dumper']);
+    expect(findings.map(({ figures }) => figures.at(-1))).toEqual([figure]);
   });
 
   it('of unfinished Jobs with an owner is still one', async () => {
