@@ -107,13 +107,18 @@ describe('the writers of objects with one name', () => {
     );
 
   it.each([
-    ['two, if few large objects have the bytes', 1, 'bulk', 'bulk by size, drip by count'],
-    ['one, if it wrote the large and the small', 1, 'drip', 'drip'],
-    ['one, if another wrote only a few small objects', 0, 'bulk', 'drip'],
+    [
+      'two, if few large objects have the bytes',
+      1,
+      'bulk',
+      'bulk → drip wrote most objects, but not most bytes · These',
+    ],
+    ['one, if it wrote the large and the small', 1, 'drip', 'drip → These'],
+    ['one, if another wrote only a few small objects', 0, 'bulk', 'drip → These'],
   ])('are %s', async (_, MB, manager, cell) => {
     const objects = [...reports(300, '1', 'drip', 0), ...reports(2, '9', manager, 700 * MB)];
-    const { stdout } = await (await cluster(objects)).usage();
-    expect(stdout).toMatch(new RegExp(`named report-\\* in shop +302 .*  ${cell}$`, 'm'));
+    const { text } = await (await cluster(objects)).usage();
+    expect(text).toMatch(new RegExp(`named report-\\* in shop 302 \\S+ .B – ${cell} `));
   });
 });
 
