@@ -123,6 +123,16 @@ describe('the writers of objects with one name', () => {
 });
 
 describe('Secrets', () => {
+  it('have the writer of most of them, however large the metadata of the others', async () => {
+    const annotated = { ...writtenBy('bulk'), annotations: { note: 'x'.repeat(20_000) } };
+    const { usage, json } = await cluster([
+      ...many(30, (i) => secret(`token-1${i}`, writtenBy('drip'))),
+      ...many(3, (i) => secret(`token-9${i}`, annotated)),
+    ]);
+    expect((await json()).families).toMatchObject([{ objects: 33, writer: 'drip' }]);
+    expect((await usage()).text).not.toMatch(/bulk|most bytes/);
+  });
+
   it('have an unknown size in every format, and shares say that they leave them out', async () => {
     const { usage, json } = await cluster([...ledgers(6, 1), ...release('gate', 20)]);
     const { text, stderr } = await usage('--top=1');
@@ -155,9 +165,7 @@ describe('Secrets', () => {
       },
       {
         title: 'ledgers named day-* pile up in shop',
-        figures: expect.arrayContaining([
-          '100 % of the data read (1.2 MB), not counting Secrets',
-        ]) as string[],
+        figures: expect.arrayContaining(['100 % of the non-Secret data read (1.2 MB)']) as string[],
       },
     ]);
     const { text } = await usage();
@@ -216,7 +224,7 @@ describe('a kind that cannot be read', () => {
     const { text, code, stderr } = await usage();
     expect(text).toMatch(/at least 60 objects.*pile up.*Failed: ledgers\.red/);
     expect(text).not.toContain('no owner');
-    expect([code, stderr]).toEqual([1, expect.stringContaining('the report is incomplete')]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('the report lacks')]);
   });
 
   it('stops a locked-out role after the everyday kinds, unless --yes is given', async () => {

@@ -98,6 +98,7 @@ function resourceRow(
 function withUnsized(sized: Breakdown, unsized: Breakdown): Breakdown {
   const families = unsized.families.map(({ overlaps = [], ...family }) => ({
     ...withoutSize(family),
+    writer: family.writerOfMostObjects,
     overlaps: overlaps.map((index) => index + sized.families.length),
   }));
   const none = { objects: 0, examples: 0, bytes: 0 };

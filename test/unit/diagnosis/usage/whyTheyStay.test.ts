@@ -249,6 +249,35 @@ describe('a pile-up', () => {
     expect(findings.map(({ figures }) => figures.at(-1))).toEqual([figure]);
   });
 
+  const jobsBy = (manager: string, count: number, stem: number, kB: number): Stored[] =>
+    many(
+      count,
+      `jobs/yard/crate-${stem}`,
+      job('Complete', 'True', { managedFields: [{ manager }] }, { a: text(kB) }),
+    );
+
+  it.each([
+    [
+      'no writer',
+      [
+        ...jobsBy('a', 40, 1, 0),
+        ...jobsBy('b', 40, 2, 0),
+        ...jobsBy('c', 40, 3, 0),
+        ...jobsBy('bulk', 3, 4, 20),
+      ],
+      [],
+    ],
+    [
+      'the writer of most',
+      [...jobsBy('drip', 90, 1, 1), ...jobsBy('bulk', 33, 2, 4)],
+      ['mostly written by drip'],
+    ],
+  ])('of finished Jobs of unlike sizes names %s', async (_, jobs, writers) => {
+    const { findings } = await measure(jobs);
+    const card = findings.find(({ title }) => title.startsWith('123 finished Jobs'));
+    expect(card?.figures).toEqual(['123 named crate-*', ...writers]);
+  });
+
   it('of unfinished Jobs with an owner is still one', async () => {
     const { titles } = await measure(large('jobs/yard/run-', job('', '', OWNED, { a: text(90) })));
     expect(titles).toEqual(['jobs owned by Keeper one pile up in yard']);
