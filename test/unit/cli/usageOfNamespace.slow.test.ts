@@ -111,7 +111,7 @@ describe('the writers of objects with one name', () => {
       'two, if few large objects have the bytes',
       1,
       'bulk',
-      'bulk → drip wrote most objects, but not most bytes · These',
+      'bulk → drip wrote most of these objects \\(sampled\\) · These',
     ],
     ['one, if it wrote the large and the small', 1, 'drip', 'drip → These'],
     ['one, if another wrote only a few small objects', 0, 'bulk', 'drip → These'],
@@ -160,7 +160,7 @@ describe('Secrets', () => {
     expect((await json()).findings).toMatchObject([
       { title: 'Helm release till in shop keeps many revisions' },
       {
-        figures: ['20 secrets of unknown size', 'mostly written by Helm'],
+        figures: ['20 secrets of unknown size', 'mostly written by Helm (sampled)'],
         summary: 'The revisions of Helm release gate in shop are 20 secrets of unknown size.',
       },
       {

@@ -58,9 +58,11 @@ async function measure(
   }
 
   for (const history of histories) totals.addHistory(history);
+  const readKeys = new Set<string>();
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: () => Promise.resolve({ writer: 'kneader' }),
     inspectExample: ({ key }) => {
+      readKeys.add(key);
       const object = byKey.get(key) ?? {};
       return Promise.resolve({ author: findMainManager(object), fields: measureObject(object) });
     },
@@ -78,7 +80,8 @@ async function measure(
   expectShortCards(report.findings);
   const { findings, tables } = report;
   const titles = findings.map(({ title }) => title);
-  return { usage, findings, tables, titles, printed: printUsage(report).replace(/\s+/g, ' ') };
+  const printed = printUsage(report).replace(/\s+/g, ' ');
+  return { usage, findings, tables, titles, printed, readKeys: [...readKeys] };
 }
 
 describe('the writer', () => {
@@ -120,7 +123,7 @@ describe('finished objects', () => {
     expect(findings).toMatchObject([
       {
         title: '100 finished Jobs in yard have neither an owner nor ttlSecondsAfterFinished',
-        figures: ['90 named crate-*', 'mostly written by packer'],
+        figures: ['90 named crate-*', 'mostly written by packer (sampled)'],
         nextStep: '',
         advice: [],
       },
@@ -236,7 +239,7 @@ describe('a pile-up', () => {
   });
 
   it.each([
-    ['dumper', 'most bytes written by dumper, most objects by packer'],
+    ['dumper', 'most bytes written by dumper, most objects by packer (sampled)'],
     ['packer', 'most bytes written by packer'],
   ])('names who wrote a few large objects, %s, and who the many', async (manager, figure) => {
     const { findings } = await measure([
@@ -247,6 +250,25 @@ describe('a pile-up', () => {
       }),
     ]);
     expect(findings.map(({ figures }) => figures.at(-1))).toEqual([figure]);
+  });
+
+  const DUMPED = { metadata: { managedFields: [{ manager: 'dumper' }] }, data: text(90) };
+  const smallMixedGroup = [
+    ...many(300, 'configmaps/yard/day-0', { metadata: WRITTEN }),
+    ...many(3, 'configmaps/yard/day-9', DUMPED),
+    ...many(40, 'pods/yard/web-', pod('Running', WRITTEN, 95)),
+    ...many(1, 'services/yard/gate', { spec: text(99) }),
+  ];
+
+  it('names both writers of a group with under a tenth of the data', async () => {
+    expect((await measure(smallMixedGroup)).printed).toMatch(
+      /named day-\* 303 .* dumper → packer wrote most of these objects \(sampled\)/,
+    );
+  });
+
+  it('reads small objects for their writer last, since the bytes to read are limited', async () => {
+    const { readKeys } = await measure(smallMixedGroup);
+    expect(readKeys.at(-1)).toContain('/day-0');
   });
 
   const jobsBy = (manager: string, count: number, stem: number, kB: number): Stored[] =>
@@ -270,7 +292,7 @@ describe('a pile-up', () => {
     [
       'the writer of most',
       [...jobsBy('drip', 90, 1, 1), ...jobsBy('bulk', 33, 2, 4)],
-      ['mostly written by drip'],
+      ['mostly written by drip (sampled)'],
     ],
   ])('of finished Jobs of unlike sizes names %s', async (_, jobs, writers) => {
     const { findings } = await measure(jobs);
