@@ -130,6 +130,11 @@ it('expands only the open connection, and once it is shown reads counts, sizes a
   }
   const unknown = { ...(resource as StoredNode), keys: undefined as never };
   expect(tree.getTreeItem(unknown).tooltip).not.toContain('Counted');
+
+  const sized = { ...(resource as StoredNode), bytes: 5 };
+  const saysSample = (node: StoredNode) => /sample/.test(tree.getTreeItem(node).tooltip as string);
+  const unsized = { ...sized, bytes: undefined as never };
+  expect([sized, unsized, { ...sized, prefix: '' }].map(saysSample)).toEqual([true, false, false]);
   // The resources are cached for this connection.
   expect(await first(tree, await first(tree))).toBe(resource);
 });

@@ -444,6 +444,22 @@ describe('history on a live etcd', () => {
     expect(verdict.cause).not.toMatch(/rewritten/);
   });
 
+  it.each([
+    ['4 that have just grown', 4, 10, 600_000],
+    ['20 that have just grown', 20, 10, 200_000],
+    ['20 that were always large', 20, 200_000, 200_000],
+    ['20 as small as they', 20, 3000, 3000],
+  ])('sizes many small objects beside %s', async (_, count, before, after) => {
+    const writtenBefore = writtenBytes;
+    times(60, (i) => writeMap(`ops/note-${i}`, 3000));
+    times(count, (i) => writeMap(`ops/dump-${i}`, before));
+    const oldBytes = writtenBytes - writtenBefore;
+    times(60, (i) => writeMap(`ops/note-${i}`, 3000, 1));
+    times(count, (i) => writeMap(`ops/dump-${i}`, after, 1));
+    const { report } = await explain({}, 'configmaps');
+    expect(report.total.historyBytes / oldBytes).toBeCloseTo(1, 1);
+  });
+
   it('uses the late sizes of an old object that grew at once', async () => {
     writeMap('ops/state', 10);
     times(1000, (i) => write(`pods/web/q${i}`, 'Pod', {}));

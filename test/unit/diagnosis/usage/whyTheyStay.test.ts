@@ -382,6 +382,19 @@ describe('the page', () => {
     expect(usage.largestObjects.filter(({ isSurplus }) => !isSurplus)).toHaveLength(3);
   });
 
+  it.each([
+    ['page', 5, 2],
+    [3, 3, 4],
+    [Infinity, 7, 0],
+  ] as const)('counts the families that it leaves out, with top %s', async (top, rows, more) => {
+    const names = ['ash', 'elm', 'fir', 'oak', 'yew', 'box', 'bay'];
+    const { usage } = await measure(
+      names.flatMap((name) => many(12, `configmaps/yard/${name}-`, { data: text(3) })),
+    );
+    const table = etcdReport(usage, { top }).tables[1];
+    expect([table?.rows.length, table?.more]).toEqual([rows, more]);
+  });
+
   it('shows the families first, and at most three of each among the largest objects', async () => {
     const owned = ['ash', 'elm', 'fir', 'oak'].map((name) => ({
       path: `configmaps/yard/${name}`,
