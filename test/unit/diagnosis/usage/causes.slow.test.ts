@@ -457,7 +457,7 @@ describe('history on a live etcd', () => {
     times(60, (i) => writeMap(`ops/note-${i}`, 3000, 1));
     times(count, (i) => writeMap(`ops/dump-${i}`, after, 1));
     const { report } = await explain({}, 'configmaps');
-    expect(report.total.historyBytes / oldBytes).toBeCloseTo(1, 1);
+    expect(report.total.historyBytes! / oldBytes).toBeCloseTo(1, 1);
   });
 
   it('uses the late sizes of an old object that grew at once', async () => {
