@@ -84,8 +84,8 @@ export function storedItem(node: StoredNode): TreeItem {
   // Screen readers read it in place of the label.
   item.tooltip = `${label} ${description}\n${plainText(prefix) || counter}`;
 
-  const isSampled = prefix !== '' && node.bytes !== undefined;
-  if (isSampled) item.tooltip += '\nThe size is estimated from a small sample, and can be far off';
+  const isSizedByUs = prefix !== '' && node.bytes !== undefined;
+  if (isSizedByUs) item.tooltip += '\nLarge sizes are estimated from a sample, and can be far off';
 
   // The row may stay for days, so the time always has its date.
   if (keys !== undefined && countedAt !== undefined) {

@@ -15,7 +15,7 @@ export function printUsage(report: UsageReport, isVerbose = false, width = LINE_
       isVerbose,
       width,
       sections: [linesOf(report.remarks)],
-      showMore: '--top=10 shows more, --top=0 all',
+      showMore: '--top=0 shows all',
     },
   );
   return [...linesOf(report.summary), rest].join('\n');
