@@ -240,8 +240,12 @@ describeVSCode(
         // Outside of labels, the list has only the editor's own words.
         const isOurs = /^ +(?:app|component): /.test(line);
         if (setting === 'on' && !isOurs && !line.endsWith(':')) {
-          await keyboard.press('Escape');
-          await code.page.locator('.suggest-widget').waitFor({ state: 'hidden' });
+          // On a busy machine, the list may open only after the first Escape.
+          await retry('the list to close', async (brief) => {
+            await keyboard.press('Escape');
+            await code.page.locator('.suggest-widget').waitFor({ state: 'hidden', ...brief });
+            return true;
+          });
         }
         if (setting === 'on' && isOurs) {
           // Saving waits for the extension, which has then seen the letters, also on a busy machine.
