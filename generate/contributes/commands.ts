@@ -309,7 +309,7 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     ],
   },
   showNamespaceUsage: {
-    title: "Show what fills a namespace, with Secrets' metadata…",
+    title: 'Show what fills a namespace, including Secrets…',
     icon: 'graph',
     palette: false,
     menus: [

@@ -149,7 +149,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.row('dock').click();
       await panel.frame.getByText('This object is being deleted. It has the finalizer').waitFor();
       await code.screenshot('Terminating namespace');
-      await panel.follow("Show all kinds, with Secrets' metadata");
+      await panel.follow('Show all kinds, including Secrets');
       await panel.row('left').waitFor();
       await panel.frame.getByText(/The namespace dock is Terminating/).waitFor();
       await code.screenshot('all kinds of a Terminating namespace');

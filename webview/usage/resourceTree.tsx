@@ -27,6 +27,7 @@ const MAX_OBJECTS = 10;
 /** Few namespaces and objects, so that the next resource stays in view. */
 const FIRST_ROWS = [10, 3, 3];
 
+const DOWNLOADS_VALUES = ', which downloads their values';
 const MEASURE_HINT = 'Press Enter to measure the objects of a resource.';
 const LIST_HINT = 'Press Enter to list a row, open an object, or compare two of its revisions.';
 
@@ -69,18 +70,23 @@ function withObjects(row: UsageRow, report: UsageReport): UsageRow {
   return { ...row, children: objects.length > 0 ? objects : [message('No object stands out.')] };
 }
 
+/** What a click on the row does. `unsized` are the Secrets that the report only counted. */
 export function actionOf(
   { cells, item }: UsageRow,
   send: UsageProps['send'],
+  unsized?: RowList,
 ): RowAction | undefined {
   const name = cells[0]?.text ?? '';
   const { list, measure, object } = item ?? {};
   if (measure) {
-    const cost = measure.resource === 'secrets' ? ', which downloads their values' : '';
+    const cost = measure.resource === 'secrets' ? DOWNLOADS_VALUES : '';
     return { title: `Measure ${name}${cost}`, run: () => send({ kind: 'measure', list: measure }) };
   }
 
-  if (list) return { title: `List ${name}`, run: () => send({ kind: 'list', list }) };
+  if (list) {
+    const cost = list.resource === unsized?.resource ? DOWNLOADS_VALUES : '';
+    return { title: `List ${name}${cost}`, run: () => send({ kind: 'list', list }) };
+  }
 
   // A deleted object cannot be opened: only its earlier revisions can be compared.
   if (object === undefined || (object.isDeleted === true && !object.revisions)) return undefined;
@@ -164,7 +170,7 @@ export function ResourceTree({ report, send }: UsageProps): VNode | null {
         firstRows={FIRST_ROWS}
         bar={bar}
         buttons={namespaceButton}
-        action={(row) => actionOf(row, send)}
+        action={(row) => actionOf(row, send, report.unsized)}
         startsOpen={(row) => isOnlyResource(row) || isBlamed(row)}
         onOpen={({ item }) => {
           if (item?.scope && !openedRow(report, item.scope)) {

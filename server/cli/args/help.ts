@@ -225,7 +225,7 @@ export const usageHelp: HelpText = {
   # Without access to etcd: ask the API server of a kubeconfig context
   etcd-list usage --context prod
 
-  # Find what fills one namespace; lists every kind, and Secrets' metadata
+  # Find what fills one namespace; lists every kind, including Secrets
   etcd-list usage -n web --context prod
 
   # Measure one of its resources, by namespace and owner

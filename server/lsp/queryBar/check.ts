@@ -119,7 +119,7 @@ function checkResource(query: ListQuery, known: KnownTarget, isServed: boolean):
   ];
   const word = query.resource.trim();
   if (word === '') return problem('error', 'Choose a resource, such as pods.');
-  if (word === 'all') return [offerAllKinds(query, isServed)];
+  if (word === 'all') return [offerAllKinds(query)];
 
   if (word !== '/' && /^[/\s]*$/.test(word)) {
     return problem(
@@ -158,9 +158,9 @@ function checkResource(query: ListQuery, known: KnownTarget, isServed: boolean):
 }
 
 /** Says what kubectl means by `all`. The list waits until the user accepts that it includes Secrets. */
-function offerAllKinds(query: ListQuery, isServed: boolean): QueryProblem {
+function offerAllKinds(query: ListQuery): QueryProblem {
   const place = query.namespace === '' ? '' : ` in ${cellText(query.namespace)}`;
-  const title = `List ${ALL_KINDS}${place}, including Secrets${isServed ? "' metadata" : ''}`;
+  const title = `List ${ALL_KINDS}${place}, including Secrets`;
   const problem = fieldProblem(query, 'resource', 'error', `${ALL_IS_NOT_ALL}.`);
   return { ...problem, fixes: [{ title, text: ALL_KINDS, runs: true }] };
 }

@@ -3,7 +3,7 @@ export const linkTitles = {
   pods: 'Show Pods',
   replicaSets: 'Show ReplicaSets',
   claims: 'Show PVCs',
-  contents: "Show all kinds, with Secrets' metadata",
+  contents: 'Show all kinds, including Secrets',
   events: 'Show Events',
   owner: 'Show owner',
   object: 'Show object',

@@ -25,7 +25,7 @@ export const NOT_COUNTED =
   "This account may not read /metrics, so nothing is counted yet. Counting sends a list of one object for each resource, which the cluster's audit log may record. To measure only one resource, choose Show what fills etcd on its row in the side bar.";
 
 /** Every offer of a namespace's report says this. */
-export const LISTS_SECRETS = "lists every kind, and Secrets' metadata";
+export const LISTS_SECRETS = 'lists every kind, including Secrets';
 
 export const UsageParams = record({
   /** Chosen by the caller; progress carries it. */

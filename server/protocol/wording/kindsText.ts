@@ -12,8 +12,8 @@ const REASONS: Readonly<Record<KindsGap['why'], string>> = {
   noAnswer: 'No answer',
   failed: 'Failed',
   notTried: 'Not tried, since the server kept failing',
-  throughKubectl: 'Not listed, since kubectl would fetch their values',
-  wholeSecrets: 'Left out, since only their metadata was fetched',
+  throughKubectl: 'Not listed, since kubectl would fetch them whole',
+  wholeSecrets: 'Left out, since they were not fetched whole',
   limit: 'Beyond the limit',
 };
 

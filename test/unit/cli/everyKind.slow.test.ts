@@ -241,7 +241,7 @@ describe('a gap', () => {
     expect((await get(`${PREVIEW} -o yaml`)).stderr.split('\n').slice(-4, -1)).toEqual([
       'error: 4 of 9 kinds were not fully searched, so objects may be missing (--verbose says more)',
       '  Forbidden: events',
-      '  Failed: ledgers.blue.example.com, ledgers.red.example.com. Left out, since only their metadata was fetched: secrets',
+      '  Failed: ledgers.blue.example.com, ledgers.red.example.com. Left out, since they were not fetched whole: secrets',
     ]);
   });
 

@@ -53,7 +53,7 @@ it.each([
 
 it('usage offers a tenant to measure their namespace', async () => {
   expect((await run('usage')).shown).toContain(
-    "Secrets' metadata), run: etcd-list usage -n NAMESPACE",
+    'including Secrets), run: etcd-list usage -n NAMESPACE',
   );
 });
 

@@ -182,7 +182,9 @@ describe('Secrets', () => {
     const { usage, lists } = await cluster(SMALL, answering(/\/secrets\?/, { status: 200, body }));
     const { text, code } = await usage();
     expect(lists.filter(({ name }) => name === 'secrets')).toHaveLength(1);
-    expect(text.includes('Failed: secrets (the server sent their values')).toBe(expectedCode === 1);
+    expect(text.includes('Failed: secrets (the server sent whole Secrets')).toBe(
+      expectedCode === 1,
+    );
     expect(code).toBe(expectedCode);
   });
 
@@ -318,7 +320,7 @@ describe('a large namespace', () => {
 it('lists nothing for MCP, and gives the user the command', async () => {
   const { flag, lists } = await cluster(SMALL);
   const { text, isError } = await askTool({ tool: 'usage', input: { namespace: 'shop' } }, [flag]);
-  expect(text).toMatch(/Secrets' metadata, so only the user.*etcd-list usage .*--namespace=shop/s);
+  expect(text).toMatch(/including Secrets, so only the user.*etcd-list usage .*--namespace=shop/s);
   expect([isError, lists]).toEqual([true, []]);
 });
 

@@ -87,7 +87,7 @@ describe.skipIf(noBrowser)('a list of every kind', () => {
     const resource = panel.textbox('resource');
     await resource.fill('all');
     const offer = panel.page.getByRole('option', { selected: true });
-    expect(await offer.innerText()).toMatch(/^all kinds[^]*includes Secrets' metadata$/);
+    expect(await offer.innerText()).toMatch(/^all kinds[^]*includes Secrets$/);
     await resource.press('Enter');
     expect(await resource.inputValue()).toBe('all kinds');
     expect(panel.host.called('list')).toEqual([]);

@@ -129,7 +129,7 @@ describe.skipIf(noBrowser)('the usage page', () => {
   it('offers a namespace and its Secrets, and says what each reads of Secrets', async () => {
     const unsized = { resource: 'secrets', namespace: 'ops' };
     const { page, lastSent } = await open({ ...reported, offeredNamespace: 'ops', unsized });
-    await page.getByText("Secrets' metadata").getByRole('button').click();
+    await page.getByText('every kind, including Secrets').getByRole('button').click();
     await expect.poll(lastSent).toEqual({ kind: 'measure', list: { ...unsized, resource: '' } });
     await page.getByText('downloads their values').getByRole('button').click();
     await expect.poll(lastSent).toEqual({ kind: 'measure', list: unsized });

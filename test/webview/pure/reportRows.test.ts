@@ -18,6 +18,18 @@ it.each([
 });
 
 it.each([
+  ['secrets', true, 'List secrets, which downloads their values'],
+  ['pods', true, 'List pods'],
+  ['secrets', false, 'List secrets'],
+])('offers to list %s; Secrets were only counted: %s', (resource, areUnsized, title) => {
+  const list = { resource, namespace: 'shop' };
+  const bar = { live: 0, history: 0, margin: 0, isEstimated: false };
+  const cells = [{ value: resource, text: resource, certainty: 'measured' }] as const;
+  const unsized = areUnsized ? { ...list, resource: 'secrets' } : undefined;
+  expect(actionOf({ cells, item: { bar, list } }, vi.fn(), unsized)?.title).toBe(title);
+});
+
+it.each([
   [true, 9],
   [false, 11],
 ])('shows a quiet program with a remark before "Show more": %s', (showsNotableRows, place) => {

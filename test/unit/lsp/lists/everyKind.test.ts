@@ -29,9 +29,7 @@ it('offers the list for `all`, and marks only what a context refuses', async () 
 
   expect((await check({ resource: 'all' })).problems).toMatchObject([
     {
-      fixes: [
-        { title: "List all kinds, including Secrets' metadata", text: 'all kinds', runs: true },
-      ],
+      fixes: [{ title: 'List all kinds, including Secrets', text: 'all kinds', runs: true }],
     },
   ]);
   expect(await check({ resource: ` ${resource}`, namespace: 'shop', limit: '' })).toMatchObject({

@@ -70,7 +70,7 @@ it.each([
   ['deployments.apps', 'Deployment', 'Pods ReplicaSets Events owner'],
   ['statefulsets.apps', 'StatefulSet', 'Pods PVCs Events owner'],
   ['statefulsets.example.com', 'StatefulSet', 'Events owner'],
-  ['namespaces', 'Namespace', "all kinds, with Secrets' metadata Events owner"],
+  ['namespaces', 'Namespace', 'all kinds, including Secrets Events owner'],
   ['namespaces.example.com', 'Namespace', 'Events owner'],
   ['deployments.example.com', 'Deployment', 'Events owner'],
 ])('offers the links that fit a row of %s', (resource, one, links) => {

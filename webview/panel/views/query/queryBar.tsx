@@ -156,7 +156,7 @@ export function QueryBar(view: ViewProps): VNode {
 }
 
 /** All kinds, and then the resources. Empty until they arrive, so that early arrow keys count them too. */
-function resourcesOf({ resources, resourcesSoFar, query, status }: PanelState): Suggestion[] {
+function resourcesOf({ resources, resourcesSoFar, query }: PanelState): Suggestion[] {
   const named = (resourcesSoFar ?? resources)
     .toSorted((a, b) => Number(b.stored) - Number(a.stored))
     .map(({ name, kind, shortNames = [], stored }) => ({
@@ -166,7 +166,7 @@ function resourcesOf({ resources, resourcesSoFar, query, status }: PanelState): 
     }));
   if (named.length === 0) return [];
 
-  const detail = lacks(status, 'keys') ? "includes Secrets' metadata" : 'includes Secrets';
+  const detail = 'includes Secrets';
   return [{ value: ALL_KINDS, detail, isPreselected: query.resource === 'all' }, ...named];
 }
 

@@ -67,7 +67,7 @@ function linksFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
   if (kind !== 'Namespace' || group !== '') return [null, ...items];
 
   const usage = {
-    text: "Show what fills etcd (lists Secrets' metadata)",
+    text: 'Show what fills etcd (lists Secrets)',
     act: () => controller.rows.showNamespaceUsage(row),
   };
   return [null, usage, ...items];

@@ -19,7 +19,7 @@ const SILENCE_MS = 10_000;
 
 /** A proxy may drop the Accept header that asks for metadata. */
 const SENT_VALUES =
-  'the server sent their values, although only metadata was requested, so no further page was read';
+  'the server sent whole Secrets, although only metadata was requested, so no further page was read';
 
 const groupOfPath = (path: string): string => /^\/apis\/([^/]+)/.exec(path)?.[1] ?? '';
 
