@@ -45,9 +45,15 @@ export const KindsSearched = record({
   computed: texts(Infinity),
   /** How many kinds have no namespace, if the list has one. */
   clusterScoped: number,
+  /** The kinds whose token expired, so that their later pages have a newer revision. */
+  mixed: v.exactOptional(texts(Infinity)),
   /** A search for text saw only the metadata of Secrets. */
   secretsAsMetadata: v.exactOptional(trueOrAbsent),
   /** The list's namespace, if no object was found and the server says that it does not exist. */
   missingNamespace: v.exactOptional(text()),
 });
 export type KindsSearched = TypeOf<typeof KindsSearched>;
+
+/** Whether objects of this kind may be missing, so that its figures are lower bounds. */
+export const isInGap = (record: KindsSearched | undefined, kind: string): boolean =>
+  record?.gaps.some(({ kinds }) => kinds.includes(kind)) ?? false;

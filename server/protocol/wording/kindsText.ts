@@ -51,13 +51,18 @@ export function nothingFoundText(record: KindsSearched): string {
 
 /** What was searched, and what such a list leaves out by design. Begins in lower case. */
 export function coverageText(record: KindsSearched): string {
-  const { clusterScoped, computed } = record;
+  const { clusterScoped, computed, mixed } = record;
   const searched = `searched ${searchedText(record)}`;
   const more = `to add ${counted(clusterScoped, 'cluster-scoped kind')}, such as ClusterRoles, search all namespaces`;
   const parts = clusterScoped > 0 ? [`${searched} of this namespace`, more] : [searched];
   if (record.secretsAsMetadata) parts.push('in Secrets, only the metadata is searched');
   if (computed.length > 0) {
     parts.push(`left out, since they cannot be watched: ${cellText(computed.join(', '))}`);
+  }
+
+  if (mixed) {
+    const names = cellText(someNames(mixed));
+    parts.push(`etcd was compacted during the read, so the rows of ${names} may mix revisions`);
   }
 
   return parts.join('; ');

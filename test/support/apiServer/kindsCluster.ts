@@ -20,6 +20,17 @@ export const refusal = (code: number, reason: string, message = reason): Reply =
   body: { kind: 'Status', code, reason, message },
 });
 
+/** Lets these tokens of a list expire. The 410 offers one that goes on at the same object. */
+export const expiring =
+  (path: RegExp, ...tokens: string[]): Override =>
+  ({ pathname, searchParams }) => {
+    const token = searchParams.get('continue') ?? '';
+    if (!path.test(pathname) || !tokens.includes(token)) return undefined;
+
+    const { status, body } = refusal(410, 'Expired');
+    return { status, body: { ...body, metadata: { continue: `${token}.0` } } };
+  };
+
 const KINDS = [
   ...['Pod', 'Service', 'ConfigMap', 'Secret', 'Event', 'PodTemplate'].map((kind) => `v1 ${kind}`),
   ...['Node', 'Namespace', 'ComponentStatus'].map((kind) => `v1 ${kind} cluster`),

@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runApp } from '#cli/app';
-import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
+import { ExitCode } from '#cli/exit';
+import { expiring, refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
 import { applied, object, type KubeJson } from '#test/objects/kubeObjects';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
@@ -51,6 +52,34 @@ const answering =
   (path: RegExp, reply = FORBIDDEN): Override =>
   ({ pathname }) =>
     path.test(pathname) ? reply : undefined;
+
+describe('a token that expires', () => {
+  const notes = Array.from({ length: 70 }, (_, i) => object('v1 ConfigMap', `note-${i}`));
+  const expired = expiring(/configmaps$/, '20');
+
+  it('costs no row, and a note names its kind', async () => {
+    const { get } = await cluster(expired, [...notes, object('v1 Service', 'web')]);
+    const { lines, stderr, code } = await get('-n shop -o name');
+    expect([code, lines.length, new Set(lines).size]).toEqual([0, 71, 71]);
+    expect(stderr).toContain('so the rows of configmaps may mix revisions');
+    expect(JSON.parse((await get('-n shop -o name --receipt=json')).stderr)).toMatchObject({
+      kinds: { gaps: [], mixed: ['configmaps'] },
+    });
+  });
+
+  it('still fails a list of one resource', async () => {
+    const { run } = await cluster(expired, notes);
+    const { lines, code } = await run(
+      'get',
+      'configmaps',
+      '-n',
+      'shop',
+      '-oname',
+      '--chunk-size=20',
+    );
+    expect([code, lines.length]).toEqual([ExitCode.expired, 20]);
+  });
+});
 
 describe('the rows', () => {
   it('come in the order of their keys, each once, from one list of metadata for each kind', async () => {

@@ -7,7 +7,7 @@ import type { UsageDocument } from '#cli/usage/etcdFormats';
 import { systemClock } from '#common/time/clock';
 import type { KindsServer } from '#engine/sources/apiServer/everyKind/everyKindStore';
 import { namespaceUsage } from '#engine/sources/usage/namespaceUsage';
-import { refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
+import { expiring, refusal, startKindsCluster, type Override } from '#test/apiServer/kindsCluster';
 import { object, type KubeJson } from '#test/objects/kubeObjects';
 import { runCommand } from '#test/processes/inProcess';
 import { useServer } from '#test/processes/lspClient';
@@ -229,6 +229,36 @@ describe('a kind that cannot be read', () => {
     expect([code, stderr]).toEqual([1, expect.stringContaining('the report lacks')]);
   });
 
+  it.each([
+    [500, 'InternalError'],
+    [403, 'Forbidden'],
+    [410, 'Expired'],
+  ])('has lower bounds and code 1 after a %i on its second page', async (status, reason) => {
+    const notes = many(30, (i) => object('v1 ConfigMap', `note-${i}`));
+    const secondPage = answering(/ledgers\?.*continue=20/, refusal(status, reason));
+    const { usage, json } = await cluster([...ledgers(61, 20), ...notes], secondPage);
+    const { text, code } = await usage('--top=0');
+    expect(text).toMatch(/Failed: ledgers\.red/);
+    expect(text).toMatch(
+      /ledgers\.red\S+ ≥ 20 ≥ 404\.0 kB \d+ % \S+ kB ≥ \S+ kB configmaps 30 [^≥]*Related/,
+    );
+    expect(text).toMatch(/named day-\* ≥ 20 ≥ 404\.0 kB .* named note-\* 30 \d/);
+    expect(code).toBe(1);
+
+    const { resources, families } = await json();
+    expect(resources.map(({ partial, contents }) => [partial, contents?.exact])).toEqual([
+      [true, false],
+      [undefined, true],
+    ]);
+    expect(families.map(({ exact }) => exact)).toEqual([false, true]);
+  });
+
+  it('keeps the size of some Secrets unknown, and not a bound', async () => {
+    const secondPage = answering(/secrets\?.*continue=20/);
+    const { text } = await (await cluster(release('gate', 30), secondPage)).usage('--top=0');
+    expect(text).toMatch(/secrets ≥ 20 – – – –.*Helm release gate in shop ≥ 20 – /);
+  });
+
   it('stops a locked-out role after the everyday kinds, unless --yes is given', async () => {
     const { usage, lists } = await cluster(
       ledgers(1, 1),
@@ -256,6 +286,40 @@ describe('a kind that cannot be read', () => {
     const { text, code } = await usage('--yes');
     expect(text).toMatch(/^No kind could be read, so the content is unknown/);
     expect(code).toBe(1);
+  });
+});
+
+describe('a token that expires', () => {
+  const MIXED = 'the figures may mix several revisions';
+  const notes = many(70, (i) => object('v1 ConfigMap', `note-${i}`));
+
+  it.each([[[]], [['configmaps']]])(
+    'is replaced by the one that the 410 offers, in usage %j',
+    async (resource) => {
+      const { usage } = await cluster(notes, expiring(/configmaps$/, '20', '60'));
+      const { text, code } = await usage(...resource);
+      expect([code, text]).toEqual([0, expect.stringContaining(MIXED)]);
+      expect(JSON.parse((await usage(...resource, '-ojson')).stdout)).toMatchObject({
+        exact: false,
+        total: { objects: 70 },
+      });
+      expect((await usage(...resource, '-ocsv')).stderr).toContain(MIXED);
+    },
+  );
+
+  it('is not mentioned if all tokens hold', async () => {
+    const { usage } = await cluster(notes);
+    expect((await usage()).text + (await usage('configmaps')).text).not.toContain(
+      MIXED,
+    );
+  });
+
+  it('fails its kind if the offered token is refused too', async () => {
+    const { usage, lists } = await cluster(notes, expiring(/configmaps$/, '20', '20.0'));
+    const { text, code } = await usage();
+    expect(text).toMatch(/at least 20 objects.*Failed: configmaps/);
+    expect(text).not.toContain(MIXED);
+    expect([code, lists.filter(({ name }) => name === 'configmaps').length]).toEqual([1, 3]);
   });
 });
 

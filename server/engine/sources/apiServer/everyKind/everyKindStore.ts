@@ -110,6 +110,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
       searched,
       gaps: gaps.all,
       ...leftOut,
+      ...(reader.mixed.size > 0 && { mixed: [...reader.mixed] }),
       ...(contains && !reader.isWhole({ name: 'secrets' }) && { secretsAsMetadata: true }),
       ...(isMissing && { missingNamespace: namespace }),
     };
@@ -157,8 +158,10 @@ export class EveryKindStore implements PageStore<StoredValue> {
     const { metadataOnly = false, countsSecrets = false } = this.wanted;
     const lacksContent = !metadataOnly && !countsSecrets && !this.reader.isWhole(kind);
     this.report(false);
+    let hasBegun = false;
     try {
       for await (const { items } of ahead.pagesOf(kind)) {
+        hasBegun = true;
         const found = items.filter((item) => this.isMatch(item));
         if (lacksContent && found.length > 0) return { why: 'wholeSecrets' };
 
@@ -170,7 +173,7 @@ export class EveryKindStore implements PageStore<StoredValue> {
       }
     } catch (error) {
       signal?.throwIfAborted();
-      return reasonOf(error, kind.groupResource.group);
+      return reasonOf(error, kind.groupResource.group, hasBegun);
     }
 
     return undefined;

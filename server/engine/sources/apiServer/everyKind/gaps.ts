@@ -25,11 +25,11 @@ export const isSilence = (error: unknown): error is ClusterError =>
 
 /**
  * Why a kind of this API group could not be read. Throws the error if it concerns the whole list, as a
- * failed login does.
+ * failed login does. Once the kind's list `hasBegun`, a 403 is a failure: it leaves a part of the kind.
  */
-export function reasonOf(error: unknown, group: string): Reason {
+export function reasonOf(error: unknown, group: string, hasBegun = false): Reason {
   if (error instanceof OutageError) return { why: 'notTried', message: causeText(error.cause) };
-  if (lacksPermission(error)) return { why: 'forbidden' };
+  if (lacksPermission(error) && !hasBegun) return { why: 'forbidden' };
   if (isSilence(error)) return { why: 'noAnswer' };
   if (error instanceof NeedsAcceptError) return { why: 'throughKubectl' };
 

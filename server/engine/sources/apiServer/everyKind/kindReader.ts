@@ -3,7 +3,7 @@ import { listForTarget } from '#engine/lists/prepare';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
 import type { Page } from '#engine/lists/run';
 import type { ListTarget } from '#engine/lists/targets/target';
-import { hasSelector, readOwnPages } from '../../ownPages';
+import { hasSelector, readOwnPages, renewingTokens } from '../../ownPages';
 import type { OpenOptions } from '../../source';
 import { ApiServerStore } from '../apiServerStore';
 import { ClusterError } from '../client/errors';
@@ -28,6 +28,8 @@ export class KindReader {
   bytes = 0;
   /** The objects that came with more than their metadata. */
   wholeObjects = 0;
+  /** The kinds whose pages have different revisions. */
+  readonly mixed = new Set<string>();
   beforeRequest: (() => Promise<void>) | undefined;
   private readonly silentGroups = new Map<string, ClusterError>();
   private readonly outages = new OutageCheck((kind) => this.listOne(kind));
@@ -69,8 +71,11 @@ export class KindReader {
     const most = isChunkSize && limit > 0n ? Number(limit) : Infinity;
     const shape = { resource: kind.name, hasSelector: hasSelector(request), isMetadata: !isWhole };
     const isOnlyCounted = kind.name === 'secrets' && this.wanted.countsSecrets === true;
+
+    // A first page is read ahead, so its token can expire while a slow kind has its turn.
+    const renewing = renewingTokens(store, () => this.mixed.add(kind.name));
     try {
-      for await (const page of readOwnPages(store, shape, list.options, most)) {
+      for await (const page of readOwnPages(renewing, shape, list.options, most)) {
         this.outages.noteAnswer(kind);
         const wholeObjects = store.form === 'metadata' ? 0 : page.items.length;
         this.wholeObjects += wholeObjects;
