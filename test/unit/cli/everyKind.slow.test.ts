@@ -474,7 +474,7 @@ describe('Secrets', () => {
     const { get } = await cluster();
     const matching = await get(`${PREVIEW} -o yaml`);
     expect(matching.stdout).toContain('name: pr-9-env');
-    expect(matching.stderr).toMatch(/fetched: secrets\n$/);
+    expect(matching.stderr).toMatch(/not fetched whole: secrets\n$/);
     expect(matching.stderr).toContain(
       'note: --show-secrets prints the Secrets too, with their values',
     );
