@@ -1,6 +1,6 @@
 /** How commands say that a snapshot is damaged, or has no checksum. */
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { describeDamage, NO_CHECKSUM } from '#engine/notices/snapshotDamage';
+import { describeDamage, describeDataFile } from '#engine/notices/snapshotDamage';
 import type { SnapshotHealth } from '#protocol/connections/snapshotHealth';
 import { SnapshotFileError } from '#engine/sources/snapshot/errors';
 import type { Source } from '#engine/sources/source';
@@ -16,7 +16,7 @@ export function reportHealth(path: string, health: SnapshotHealth, context: Cont
     );
   }
 
-  if (health.isDataFile) note(context, NO_CHECKSUM);
+  if (health.isDataFile) note(context, describeDataFile(health));
 }
 
 /** Names `--skip-unreadable` in the error, if the command has that flag and it would help. */

@@ -1,12 +1,21 @@
 /** How whole a snapshot is. Each text is the inside of a sentence. */
 import { counted } from '#common/text/numbers';
-import type { LostRevisions, SnapshotDamage } from '#protocol/connections/snapshotHealth';
+import type {
+  LostRevisions,
+  SnapshotDamage,
+  SnapshotHealth,
+} from '#protocol/connections/snapshotHealth';
 import { plainMessage } from './failureText';
 
 const MAX_RANGES = 5;
 
-export const NO_CHECKSUM =
-  'this data file has no checksum, so some damage can go unseen. It lacks the writes that are only in the wal folder. By default, etcd refuses to restore it; a backup from "etcdctl snapshot save" is safer';
+/** The note on a data file. It does not help to restore one in which we found damage. */
+export function describeDataFile({ damage }: SnapshotHealth): string {
+  const refusal = damage
+    ? 'By default, etcd refuses to restore it'
+    : '"etcdutl snapshot restore" refuses it without --skip-hash-check';
+  return `this data file has no checksum, so some damage can go unseen. It lacks the writes that are only in the wal folder. ${refusal}; a backup from "etcdctl snapshot save" is safer`;
+}
 
 /** The warning for a snapshot that we read although it is damaged: it may be the only backup. */
 export function describeDamage(path: string, { why, lost }: SnapshotDamage): string {

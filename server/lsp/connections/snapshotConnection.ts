@@ -1,6 +1,6 @@
 /** An open snapshot file. It has no server, so its status never changes. */
 import { asSentence } from '#common/text/sentences';
-import { NO_CHECKSUM } from '#engine/notices/snapshotDamage';
+import { describeDataFile } from '#engine/notices/snapshotDamage';
 import { describeWriteTime } from '#protocol/connections/snapshotHealth';
 import type { RangeStreamAnswer } from '#protocol/connections/status';
 import type { SnapshotAccess } from './accessFlags';
@@ -32,6 +32,7 @@ export class SnapshotConnection extends OpenConnection {
   }
 
   protected health(): ConnectionHealth {
+    const { snapshot } = this.source;
     const reason = 'A snapshot does not show whether its etcd has RangeStream.';
     return {
       endpoints: [this.access.snapshot],
@@ -41,7 +42,7 @@ export class SnapshotConnection extends OpenConnection {
       rangeStreamEvidence: reason,
       probedAt: 0,
       ...(this.damage !== undefined && { damage: this.damage }),
-      ...(this.source.snapshot?.isDataFile && { noChecksum: asSentence(NO_CHECKSUM) }),
+      ...(snapshot?.isDataFile && { noChecksum: asSentence(describeDataFile(snapshot)) }),
       // Without an age, since the status is shown for hours.
       writeTime: describeWriteTime(this.writtenAt, -Infinity, this.source),
     };

@@ -8,6 +8,7 @@ import { systemClock } from '#common/time/clock';
 import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
 import { snapshotNotes } from '#serve/snapshotNotes';
 import { etcdSource } from '#engine/sources/etcdSource';
+import { describeDataFile } from '#engine/notices/snapshotDamage';
 import { openSource } from '#engine/sources/openSource';
 import { shopSnapshot } from '#test/backups/shopSnapshot';
 import { openEtcd } from '#test/lists/followedList';
@@ -105,7 +106,10 @@ it('says that the command to recover a key of a prefix must be filled in', async
 
 it('says once that a data file has no checksum', async () => {
   const { code, said } = await run('get pods', save('db', shop.subarray(0, -32)));
-  expect([code, said.match(/no checksum.*wal.*refuses to restore/g)?.length]).toEqual([0, 1]);
+  expect([
+    code,
+    said.match(/no checksum.*wal.*refuses it without --skip-hash-check/g)?.length,
+  ]).toEqual([0, 1]);
   expect((await run('get pods', whole)).said).not.toContain('checksum');
 });
 
@@ -128,6 +132,13 @@ it('has no checksum if a snapshot is cut inside its hash', async () => {
 });
 
 describe('a damaged backup', () => {
+  it('gets no flag that would restore it', () => {
+    const damage = { why: 'a page is missing', lost: [] };
+    const text = describeDataFile({ hasChecksum: false, isDataFile: true, damage });
+    expect(text).toMatch(/no checksum.*wal folder.*refuses to restore it.*is safer/);
+    expect(text).not.toContain('--skip-hash-check');
+  });
+
   it.each([
     ['get nodes', 'no nodes found'],
     ['history nodes --deleted', 'no deletions found'],

@@ -27,7 +27,10 @@ it('says when a file was written, and that only a data file has no checksum', as
   const run = await list(client);
   expect([run.damage, run.isDamaged]).toEqual([undefined, undefined]);
   const dataFile = await open(save('db', shopDataFile()));
-  expect(dataFile).toHaveProperty('noChecksum', expect.stringMatching(/^This .*no checksum.*wal/));
+  expect(dataFile).toHaveProperty(
+    'noChecksum',
+    expect.stringMatching(/^This .*no checksum.*wal.*--skip-hash-check/),
+  );
   expect(dataFile).not.toHaveProperty('damage');
 });
 
