@@ -4,7 +4,7 @@ import { asSentence } from '#common/text/sentences';
 import { replayCostText, searchedText, type Unsearched } from '#protocol/reports/history';
 import { checks } from './account/doubts';
 import { lacks, obstacles } from './account/lacks';
-import { heldLines, notDeletedLines } from './account/opening';
+import { heldLines, namespaceLines, notDeletedLines } from './account/opening';
 import { chooseStep, createSteps, mayLoseDisks, retainStep } from './account/steps';
 import { labelled, listObjects, numbered, section, volumeNamed } from './account/wording';
 import type { AccountOptions, Item, ListObjects } from './account/wording';
@@ -14,6 +14,8 @@ import type { Recovery } from './recover';
 import { builtInKindOf, missingConsent, type Verdict } from './verdict';
 
 const NUMBERING = 'Steps that do not apply here are skipped, so some numbers are missing.';
+
+const DO_NOT_CREATE = 'Do not create anything from the file yet';
 
 /** A heading and its items. */
 type Section = readonly [string, readonly Item[]];
@@ -32,6 +34,7 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
     ...notDeletedLines(recovery),
     verdictLine(recovery, options),
     ...numbered(firstSteps),
+    ...namespaceLines(recovery),
     ...findings(recovery, options).flatMap(([heading, items]) => section(heading, items)),
   ];
   if (recovery.verdict === 'diskTaken') return lines;
@@ -48,9 +51,7 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   if (namesakes) return [...lines, NUMBERING, ...numbered([chooseStep(namesakes, options)])];
 
   const heading =
-    recovery.plan.manifests.length > 0
-      ? 'Do not create anything from the file yet:'
-      : 'There is nothing to create:';
+    recovery.plan.manifests.length > 0 ? `${DO_NOT_CREATE}:` : 'There is nothing to create:';
   return [...lines, ...section(heading, obstacles(recovery, options))];
 }
 
@@ -91,7 +92,7 @@ function findings(recovery: Recovery, options: AccountOptions): Section[] {
 const VERDICT_TEXTS: Readonly<Record<Verdict, string>> = {
   complete: 'Printed',
   needsCheck: 'The recovery needs a check (reasons below). Printed',
-  blocked: 'The recovery is incomplete (reasons below). Printed',
+  blocked: `The recovery is incomplete. ${DO_NOT_CREATE} (reasons below). Printed`,
   diskTaken: 'Do not create the objects: a disk is in use. Printed',
 };
 
@@ -113,10 +114,15 @@ function verdictLine(recovery: Recovery, options: AccountOptions): string {
       : 'The recovery is incomplete: found no objects.';
   }
 
+  // Without manifests, there is no file to warn of.
+  const isEmpty = plan.manifests.length === 0;
+  const opening = isEmpty
+    ? 'The recovery is incomplete (reasons below). Printed'
+    : VERDICT_TEXTS[verdict];
   const state = search.revision === undefined ? '' : `, as of revision ${search.revision}`;
   const result = isMereCopy(recovery)
     ? 'Printed it as it is there.'
-    : `${VERDICT_TEXTS[verdict]} ${printedCount(recovery)}${state}.`;
+    : `${opening} ${printedCount(recovery)}${state}.`;
   return options.verbose || !options.nameAll ? result : `${result} ${options.nameAll}`;
 }
 

@@ -5,7 +5,7 @@ import { TargetError } from '#engine/lists/targets/errors';
 import type { Source } from '#engine/sources/source';
 import { liveHistoryNotes } from '#protocol/reports/history';
 import { accountLines } from '#recover/account';
-import { notDeletedLines } from '#recover/account/opening';
+import { namespaceLines, notDeletedLines } from '#recover/account/opening';
 import { keepDisks, mayLoseDisks } from '#recover/account/steps';
 import { numbered, recoverWords } from '#recover/account/wording';
 import { recover, type Recovery } from '#recover/recover';
@@ -88,7 +88,8 @@ async function printRecovery(
   );
 
   // Users redirect the manifests, and read them later without the summary.
-  const comments = recovery.yaml === '' ? [] : notDeletedLines(recovery);
+  const comments =
+    recovery.yaml === '' ? [] : [...notDeletedLines(recovery), ...namespaceLines(recovery)];
   await rows.write(comments.map((line) => `# ${line}\n`).join('') + recovery.yaml);
   const command = (words: readonly string[]): string => sameSourceCommand(words, context);
   const withConsent = command([...recoverWords(query, query.revision, showSecrets), '--yes']);

@@ -30,7 +30,7 @@ import {
   type Source,
 } from '#engine/sources/source';
 import type { ListItem } from '#engine/store/interfaces';
-import { deletionSentences } from '#protocol/wording/deletionText';
+import { deletionSentences, holdSentences } from '#protocol/wording/deletionText';
 
 interface MarkedObject extends Deletion {
   readonly name: string;
@@ -141,7 +141,7 @@ export class DeletedObjects {
     const since = Date.parse(textAt(namespace, 'metadata', 'deletionTimestamp'));
     if (deletion === undefined || Number.isNaN(since)) return undefined;
 
-    const sentences = deletionSentences(tallyDeletions([deletion]));
+    const sentences = holdSentences(tallyDeletions([deletion]));
     return [`${subject} is Terminating, since ${utcMoment(since)}`, ...sentences].join('. ');
   }
 

@@ -1,7 +1,7 @@
 /** Counts the objects that are being deleted by their finalizers and conditions, in bounded memory. */
 import { truncate } from '#common/text/escape';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import { listAt, textAt } from '#engine/lists/targets/jsonFields';
 import type { Deletions, Hold } from '#protocol/wording/deletionText';
 import { Heaviest } from './history/heaviest';
 
@@ -37,8 +37,6 @@ export function readDeletion(object: JsonObject | undefined): Deletion | undefin
   if (!isNamespace) return { name, finalizers };
 
   finalizers.push(...finalizersIn('spec').filter((each) => each !== EVERY_NAMESPACE_HAS));
-  if (valueAt(object, 'status') === undefined) return { name, finalizers, conditions: 'unread' };
-
   const conditions = listAt(object, 'status', 'conditions')
     .filter((each) => textAt(each, 'status') === 'True')
     .map((each) => ({
@@ -51,27 +49,31 @@ export function readDeletion(object: JsonObject | undefined): Deletion | undefin
 export class DeletionTally {
   private objects = 0;
   private overduePods = 0;
-  private lacksConditions = false;
+  private hasNamespaces = false;
   private readonly finalizers: Holds = new Heaviest(MAX_NAMES, ({ objects }) => objects);
   private readonly conditions: Holds = new Heaviest(MAX_NAMES, ({ objects }) => objects);
 
   /** `weight` is the number of objects that this one of a sample stands for. */
-  add({ name: example, finalizers, conditions = [], isOverdue }: Deletion, weight = 1): void {
+  add({ name: example, finalizers, conditions, isOverdue }: Deletion, weight = 1): void {
     this.objects += weight;
     if (isOverdue && finalizers.length === 0) this.overduePods += weight;
     for (const name of new Set(finalizers)) count(this.finalizers, { name, example }, weight);
 
-    if (conditions === 'unread') this.lacksConditions = true;
-    else for (const each of conditions) count(this.conditions, { ...each, example }, weight);
+    if (conditions === undefined) return;
+
+    this.hasNamespaces = true;
+    if (conditions === 'unread') return;
+
+    for (const each of conditions) count(this.conditions, { ...each, example }, weight);
   }
 
   get deletions(): Deletions {
-    const { objects, overduePods, lacksConditions, finalizers, conditions } = this;
+    const { objects, overduePods, hasNamespaces, finalizers, conditions } = this;
     return {
       objects,
       finalizers: finalizers.sorted(),
       conditions: conditions.sorted(),
-      lacksConditions,
+      hasNamespaces,
       overduePods,
       isLowerBound: finalizers.hasDropped,
     };

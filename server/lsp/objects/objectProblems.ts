@@ -50,7 +50,9 @@ function deletionProblems(object: JsonObject, now: number): ObjectProblem[] {
   // A Namespace's conditions are quoted with those of all other kinds.
   const { finalizers = [] } = readDeletion(object) ?? {};
   const sentences = deletionSentences(tallyDeletions([{ finalizers, isOverdue }]));
-  return sentences.map((each) => ({ subject: `This object is being deleted. ${each}.`, text: '' }));
+  if (sentences.length === 0) return [];
+
+  return [{ subject: `This object is being deleted. ${sentences.join('. ')}.`, text: '' }];
 }
 
 function containerProblems(status: JsonValue | undefined): ObjectProblem[] {

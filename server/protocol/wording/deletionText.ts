@@ -6,8 +6,12 @@ const MAX_COUNTED_FINALIZERS = 3;
 const MAX_NAMES_LENGTH = 1000;
 /** Kubernetes has five types of condition for a Namespace. */
 const MAX_CONDITIONS = 5;
-const SEE_CONDITIONS =
-  '"kubectl describe namespace NAME" shows the conditions that keep a namespace Terminating';
+const PVC_PROTECTION = 'kubernetes.io/pvc-protection';
+const PVC_PROTECTION_MEANING =
+  'With pvc-protection, a PVC stays while a Pod uses it, even a finished Pod; then the PVC is deleted, and its volume can be erased';
+/** A Namespace's conditions are not enough: since Kubernetes 1.33, all can be False while it waits for Pods. */
+const LIST_NAMESPACE =
+  '"etcd-list get /registry/ -n NAME" shows what keeps a namespace Terminating';
 
 /** A finalizer or a type of condition, and the objects that have it. */
 export interface Hold {
@@ -25,8 +29,7 @@ export interface Deletions {
   readonly finalizers: readonly Hold[];
   /** The true conditions of the Namespaces among them. */
   readonly conditions: readonly Hold[];
-  /** A Namespace was read without its status. */
-  readonly lacksConditions: boolean;
+  readonly hasNamespaces: boolean;
   /** The Pods that are past their grace period, and have no finalizer. */
   readonly overduePods: number;
   /** There were too many different finalizers to keep, so their counts may be too low. */
@@ -38,10 +41,17 @@ export interface Deletions {
  * They say "has" and never "is held by": a Pod with a finalizer may also wait for its kubelet. We
  * never advise removing a finalizer.
  */
-export function deletionSentences(deletions: Deletions, isSampled = false): string[] {
+export function holdSentences(deletions: Deletions, isSampled = false): string[] {
   const isOne = Math.round(deletions.objects) === 1;
-  const sentences = isOne ? describeOne(deletions) : describeMany(deletions, isSampled);
-  if (deletions.lacksConditions) sentences.push(SEE_CONDITIONS);
+  return isOne ? describeOne(deletions) : describeMany(deletions, isSampled);
+}
+
+/** `holdSentences`, followed by what happens next to a PVC, and how to look into a Namespace. */
+export function deletionSentences(deletions: Deletions, isSampled = false): string[] {
+  const sentences = holdSentences(deletions, isSampled);
+  const hasClaims = deletions.finalizers.some(({ name }) => name === PVC_PROTECTION);
+  if (hasClaims) sentences.push(PVC_PROTECTION_MEANING);
+  if (deletions.hasNamespaces) sentences.push(LIST_NAMESPACE);
   return sentences;
 }
 

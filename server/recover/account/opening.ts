@@ -2,7 +2,7 @@
 import { cellText } from '#common/text/escape';
 import { wrapText } from '#common/text/wrapText';
 import { tallyDeletions } from '#engine/sources/deletionTally';
-import { deletionSentences } from '#protocol/wording/deletionText';
+import { holdSentences } from '#protocol/wording/deletionText';
 import type { HeldObject } from '../found';
 import type { Recovery } from '../recover';
 import { builtInKindOf, existsAt } from '../verdict';
@@ -14,10 +14,9 @@ const COMMENT_WIDTH = 80;
 
 const wrapped = (text: string): string[] => wrapText(cellText(text), '', '', COMMENT_WIDTH);
 
-/** Says that the named object or namespace exists in the source, so that nobody takes a replacement for what they lost. */
-export function notDeletedLines(recovery: Recovery): string[] {
-  const { notDeleted } = recovery.search;
-  if (notDeleted === undefined) return namespaceLines(recovery);
+/** Says that the named object exists in the source, so that nobody takes a replacement for what they lost. */
+export function notDeletedLines({ search: { notDeleted } }: Recovery): string[] {
+  if (notDeleted === undefined) return [];
 
   const kind = builtInKindOf(notDeleted) ?? 'object';
   const remedy = `${notDeleted.mayHaveEarlier ? 'an earlier revision or ' : ''}an older backup`;
@@ -57,20 +56,24 @@ function findReplaced({ newest, deletedEarlier }: Recovery['search']): EarlierSt
   return { revision, reason };
 }
 
-function namespaceLines({ search }: Recovery): string[] {
+/** Says that the namespace exists in the source, and which of its objects may be replacements. */
+export function namespaceLines({ search, backupTime }: Recovery): string[] {
   const { newest, oldestRevision, deletedEarlier } = search;
 
   // The summary then has the revision that includes the earlier namespace.
   const isMadeAgain = deletedEarlier.some((each) => builtInKindOf(each) === 'Namespace');
   if (newest === undefined || isMadeAgain) return [];
 
-  const unseen =
-    oldestRevision > 1
-      ? `, and deletions before the compaction at revision ${oldestRevision} cannot be seen`
-      : '';
+  const source = backupTime === undefined ? 'etcd' : 'snapshot';
+  const sentences = [`The namespace still exists in this ${source}.`];
+  if (oldestRevision > 1) {
+    sentences.push(
+      `Deletions before revision ${oldestRevision} were compacted, so they cannot be seen.`,
+    );
+  }
+
   const replaced = findReplaced(search);
   const doubt = 'you get its new content. Its old content may need an older backup.';
-  const sentences = [`The namespace exists in the snapshot or etcd that we read${unseen}.`];
   if (replaced) sentences.push(replaced.reason);
   else sentences.push(`If an object was recreated after you lost it, ${doubt}`);
   if (replaced && oldestRevision > 1) {
@@ -96,7 +99,7 @@ export function heldLines({ search }: Recovery, options: AccountOptions): string
   const verb = held.length === 1 ? 'was' : 'were';
   const sentences = [
     `At revision ${latestRevision}, ${list(held)} ${verb} still being deleted`,
-    ...deletionSentences(tallyDeletions(held.map((it) => ({ ...it.deletion, name: list([it]) })))),
+    ...holdSentences(tallyDeletions(held.map((it) => ({ ...it.deletion, name: list([it]) })))),
   ];
 
   const has = (finalizer: string, { deletion }: HeldObject): boolean =>

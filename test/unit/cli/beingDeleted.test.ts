@@ -107,7 +107,7 @@ describe.each([
       object('PersistentVolumeClaim', 'data', marked('2020-01-03', 'kubernetes.io/pvc-protection')),
     ]);
     expect((await run('get /registry/ -n yard')).stderr).toContain(
-      'note: 2 objects are being deleted, the first (Pod db-0) since 2020-01-02 03:04:05 UTC. Of these, 1 (PersistentVolumeClaim data) has the finalizer kubernetes.io/pvc-protection and 1 Pod is past its grace period without a finalizer\n',
+      'note: 2 objects are being deleted, the first (Pod db-0) since 2020-01-02 03:04:05 UTC. Of these, 1 (PersistentVolumeClaim data) has the finalizer kubernetes.io/pvc-protection and 1 Pod is past its grace period without a finalizer. With pvc-protection, a PVC stays while a Pod uses it, even a finished Pod; then the PVC is deleted, and its volume can be erased\n',
     );
   });
 
@@ -166,13 +166,13 @@ describe.each([
       object('Namespace', 'healthy', { finalizers: ['a.example/idle'] }),
     ]);
     expect((await run('get ns')).stderr).toContain(
-      'note: 4 objects are being deleted, the first (a) since 2020-01-02 03:04:05 UTC. Of these, 1 (d) has the finalizer a.example/tenant. 2 namespaces have the condition NamespaceDeletionDiscoveryFailure, such as b: "about b". The namespace a has the condition NamespaceContentRemaining: "about a"\n',
+      'note: 4 objects are being deleted, the first (a) since 2020-01-02 03:04:05 UTC. Of these, 1 (d) has the finalizer a.example/tenant. 2 namespaces have the condition NamespaceDeletionDiscoveryFailure, such as b: "about b". The namespace a has the condition NamespaceContentRemaining: "about a". "etcd-list get /registry/ -n NAME" shows what keeps a namespace Terminating\n',
     );
     expect((await run('get /registry/ -n d')).stderr).toContain(
       'the namespace d is Terminating, since 2020-01-02 03:04:05 UTC. It has the finalizer a.example/tenant\n',
     );
     expect((await run('usage ns')).stdout.replaceAll(/\s+/g, ' ')).toContain(
-      '4 of the 5 namespaces are being deleted. Of these, 1 has the finalizer a.example/tenant. "kubectl describe namespace NAME" shows',
+      '4 of the 5 namespaces are being deleted. Of these, 1 has the finalizer a.example/tenant. "etcd-list get /registry/ -n NAME" shows',
     );
   });
 
@@ -189,13 +189,14 @@ it('says nothing of a Namespace that the user may not read', async () => {
   expect([code, stderr.includes('the namespace')]).toEqual([0, false]);
 });
 
-it.each([
-  [{}, true],
-  [{ status: { phase: 'Terminating' } }, false],
-])('says how to see the conditions if a Namespace comes without status: %j', async (body, says) => {
-  const run = await onContext([object('Namespace', 'yard', marked('2020-01-02'), body)]);
-  expect((await run('get ns')).stderr.includes('"kubectl describe namespace NAME"')).toBe(says);
-});
+it.each([{}, { status: { conditions: [{ type: 'NamespaceContentRemaining', status: 'False' }] } }])(
+  'leads to the objects of a Terminating namespace that has no true condition: %j',
+  async (body) => {
+    const run = await onContext([object('Namespace', 'yard', marked('2020-01-02'), body)]);
+    expect((await run('get ns')).stderr).toContain('"etcd-list get /registry/ -n NAME" shows');
+    expect((await run('get /registry/ -n yard')).stderr).not.toContain('-n NAME');
+  },
+);
 
 it.each([429, 500])('asks once for a Namespace that gets %i, and says so', async (status) => {
   const cluster = await startFakeCluster([object('ConfigMap', 'a')], { namespaces: status });

@@ -58,5 +58,5 @@ describe('a prefix without rows', () => {
 
 it('says that only root can save the history in a snapshot', () => {
   const cost = { bytes: 1, requests: 1, replayedRevisions: 1 };
-  expect(liveHistoryNotes(cost)[0]).toContain('as root if etcd has users');
+  expect(liveHistoryNotes(cost)[0]).toContain("(with --user root, if etcd's authentication is on)");
 });

@@ -284,17 +284,24 @@ describe('a namespace that is not deleted', () => {
     { ...found('Namespace', 'shop'), createdAt: undefined },
   ];
 
-  it('comes first, with the compaction and its newest objects', () => {
+  it('follows the verdict and step 1, with the compaction and its newest objects', () => {
     const deletedEarlier = [deleted('Secret', 'a', 30)];
     expect(lines([web], { newest, deletedEarlier }).join(' ')).toMatch(
-      /^The namespace exists in the snapshot or etcd that we read, and deletions before the compaction at revision 5 cannot be seen\..* 2026-03-04 05:06:07 UTC: secret\/db +an unknown time: namespace\/shop Printed/,
+      /^Printed .* 1\. Protect the disks.* uses the disks\. The namespace still exists in this etcd\. Deletions before revision 5 were compacted, so they cannot be seen\..* 2026-03-04 05:06:07 UTC: secret\/db +an unknown time: namespace\/shop /,
     );
     expect(recoveryOf([web], { newest }).verdict).toBe('complete');
   });
 
   it('names no compaction if the history is whole', () => {
     expect(text([web], { newest, oldestRevision: 1 })).toMatch(
-      /^[^.]* exists in the snapshot or etcd that we read\./,
+      /^The namespace still exists in this etcd\. If an/m,
+    );
+  });
+
+  it('names a snapshot as its source', () => {
+    const recovery = { ...recoveryOf([web], { newest }), backupTime: 'it is from noon' };
+    expect(accountLines(recovery, { ...ADVICE, verbose: false }).join(' ')).toContain(
+      'The namespace still exists in this snapshot.',
     );
   });
 
@@ -305,7 +312,7 @@ describe('a namespace that is not deleted', () => {
       { newest, deletedEarlier: [deleted('Namespace', 'shop', 20)] },
     ],
   ])('is not mentioned if %s', (_, search) => {
-    expect(text([web], search)).not.toContain('namespace exists in');
+    expect(text([web], search)).not.toContain('namespace still exists');
   });
 });
 
@@ -408,11 +415,19 @@ it.each<[string, FoundObject[], Gap[]]>([
   ['The snapshot is damaged', [], [{ kind: 'damagedFile' }]],
 ])('ends with "%s" instead of the command', (reason, objects, gaps) => {
   const account = text([web, ...objects], { gaps });
-  expect(account).toMatch(/^The recovery is incomplete .* Printed 1 object/m);
+  expect(account).toMatch(
+    /^The recovery is incomplete\. Do not create anything from the file yet .* Printed 1 object/,
+  );
   expect(account.split('\n').slice(-2)).toEqual([
     'Do not create anything from the file yet:',
     expect.stringContaining(reason),
   ]);
+});
+
+it('does not warn of a file if all objects are left out', () => {
+  const account = text([found('Secret', 's')]);
+  expect(account).toMatch(/^The recovery is incomplete \(reasons below\)\. Printed 0 objects/);
+  expect(account).not.toContain('Do not create');
 });
 
 it('warns that a recycled volume may have lost its data', () => {

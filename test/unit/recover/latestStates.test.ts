@@ -74,6 +74,10 @@ describe('an object that is still being deleted', () => {
 
   it.each([
     [['orphan', 'a.example/guard'], /It has the finalizers orphan, a.example\/guard\. Printed/],
+    [
+      ['kubernetes.io/pvc-protection'],
+      /finalizer kubernetes.io\/pvc-protection\. When the deletion/,
+    ],
     [[], /still being deleted\. When the deletion of configmap\/main ends/],
     [
       ['foregroundDeletion'],
@@ -187,12 +191,12 @@ describe('a namespace', () => {
       etcd.store.compact(put('ConfigMap', 'kube-root-ca.crt'));
       const { summary, stdout } = await run(`recover ${words} --show-secrets`);
       expect(summary).toMatch(
-        /^The namespace exists in the snapshot or etcd that we read, and deletions before the compaction/,
+        /^Printed .* The namespace still exists in this \w+\. Deletions before revision \d+ were compacted/,
       );
       expect(summary).toContain(
-        'at: 2026-05-06 07:08:09 UTC: secret/db an unknown time: secret/c an unknown time: secret/b 2025-01-01 00:00:00 UTC: namespace/shop Printed',
+        'at: 2026-05-06 07:08:09 UTC: secret/db an unknown time: secret/c an unknown time: secret/b 2025-01-01 00:00:00 UTC: namespace/shop ',
       );
-      expect(stdout).toMatch(/^# The namespace exists in the snapshot or etcd that we read/);
+      expect(stdout).toMatch(/^# The namespace still exists in this /);
     },
   );
 

@@ -29,5 +29,6 @@ it('escapes the names and messages of conditions', () => {
     'It has the finalizer c\\n',
     'It has the condition A\\x1b: "b\\u202e"',
     'It has the condition Silent',
+    expect.stringContaining('etcd-list get /registry/ -n NAME'),
   ]);
 });

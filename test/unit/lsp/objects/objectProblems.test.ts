@@ -80,6 +80,15 @@ it('names finalizers only while they hold a deleted object', () => {
   ]);
 });
 
+it('explains pvc-protection in the same line', () => {
+  const finalizers = ['kubernetes.io/pvc-protection'];
+  expect(lines({ metadata: { finalizers, deletionTimestamp: '2026-01-01T00:00:00Z' } })).toEqual([
+    expect.stringMatching(
+      /^This object is being deleted\. It has .*a PVC stays while a Pod uses it/,
+    ),
+  ]);
+});
+
 it('names all finalizers of a deleted object, however long', () => {
   const finalizers = ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.example.com/slow-cleanup`);
   const [line] = lines({ metadata: { finalizers, deletionTimestamp: '2026-01-01T00:00:00Z' } });

@@ -88,9 +88,7 @@ it('names the revision that has the original of a Secret that was created again'
   const { earlier, text } = await recover({ namespace: 'shop' });
   const reason = `secret/login was deleted and created again. Revision ${revision} has the earlier content.`;
   expect(earlier).toEqual({ revision, reason });
-  expect(text.replaceAll('\n# ', ' ')).toContain(
-    `exists in the snapshot or etcd that we read. ${reason} The newest`,
-  );
+  expect(text.replaceAll('\n# ', ' ')).toContain(`still exists in this etcd. ${reason} The newest`);
   const original = await recover({ namespace: 'shop', revision }, { showSecrets: true });
   expect(original.text).toContain('password: b2xk');
 
@@ -192,7 +190,7 @@ it('names every object in comments that change no manifest', async () => {
   ]);
   const [top, end] = [text.slice(0, text.indexOf('apiVersion')), text.split('# Printed, ')[1]];
   expect(top).toMatch(
-    /^# The namespace exists in the snapshot[^]*^# Printed 5 of 5 .*\n# 1\. Protect the disks/m,
+    /^# Printed 5 of 5 .*\n# 1\. Protect the disks[^]*^# The namespace still exists/m,
   );
   expect(top).not.toContain('configmap/a');
   expect(top).toContain('# For earlier deletions, use "Show deleted objects"');
