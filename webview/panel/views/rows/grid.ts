@@ -125,6 +125,11 @@ export class Grid {
   }
 
   update(state: PanelState): void {
+    this.takeState(state);
+    this.endSortWithoutColumn();
+  }
+
+  private takeState(state: PanelState): void {
     const { run, view, watch, tab } = state;
     if (run && tab === 'rows') this.rows ??= this.createRows();
     const { labelKeys } = this.columns;
@@ -294,7 +299,19 @@ export class Grid {
 
     // The filter searches values only while they are shown.
     if (this.filter !== '') this.arrange();
+    this.endSortWithoutColumn();
     this.onChange?.();
+  }
+
+  /** Ends a sort whose column is gone, since no header would show it or turn it off. */
+  private endSortWithoutColumn(): void {
+    const { run, sort } = this;
+
+    // Some columns come only with the rows.
+    const hasAllColumns = this.model.rows.length > 0 && !isRunning(run);
+    if (sort && hasAllColumns && !this.columns.has(sort.column)) {
+      this.controller.rows.arrange({ sort: null });
+    }
   }
 
   private sortBy({ id, cell }: GridColumn): void {

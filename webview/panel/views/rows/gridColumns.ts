@@ -208,6 +208,11 @@ export class GridColumns {
     });
   }
 
+  /** Whether the grid has this column, even if it lacks the room for it now. */
+  has(id: string): boolean {
+    return this.layoutAt(Number.MAX_SAFE_INTEGER).columns.some((column) => column.id === id);
+  }
+
   /** Export is also offered on another tab, where the grid has no width. */
   exported(): readonly GridColumn[] {
     return this.layoutAt(this.grid.clientWidth || document.documentElement.clientWidth).columns;
