@@ -1,6 +1,8 @@
 /** What the page does with each notification of the host. */
 import { isStillOpen } from '#protocol/messages/handle';
 import type { PanelClient, PanelListeners } from '#protocol/messages/panelRpc';
+import { PLAIN_VIEW } from '#protocol/queries/panelList';
+import { sameQuery } from '#protocol/queries/sameQuery';
 import type { Controller } from './controller';
 import { explainText } from './query/paste';
 import { workOutAgain } from './run/workOut';
@@ -29,8 +31,12 @@ export function listeners(
         store.dispatch({ type: 'trouble', failure: connectionChanged });
       } else if (isLink) controller().trail.goTo(query);
       else {
+        // A filter and a sort belong to the list on the screen.
+        const { run } = store.state;
+        const isShown = run !== null && sameQuery(run.query, query);
+        const view = isShown ? {} : { view: PLAIN_VIEW };
         store.dispatch({ type: 'tab', tab: 'rows' });
-        void controller().lists.runGiven(repeats ?? { query, extent: follow ? 'all' : 1 });
+        void controller().lists.runGiven(repeats ?? { query, extent: follow ? 'all' : 1, ...view });
         controller().explainer.setClient(client);
       }
     },

@@ -355,8 +355,8 @@ function returned(
 type Begin = Extract<Message, { type: 'run' }>;
 
 function begun(state: PanelState, message: Begin): PanelState {
-  // A link brings its own view, and Back returns from it to the pasted columns.
-  const isOtherList = message.cause === 'fresh' && !message.view;
+  // Back returns from a link to the pasted columns.
+  const isOtherList = message.cause === 'fresh' && state.trail.length === 0;
   const endsPaste = isOtherList && pastedLabelsFor(state, message.query).length === 0;
   return {
     ...state,

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { ListRow } from '#protocol/model';
+import type { ListParams, ListRow } from '#protocol/model';
 import { launch, noBrowser, openPanel, type Panel } from '../support/browser';
 import * as data from '../support/data';
 
@@ -74,6 +74,83 @@ describe.skipIf(noBrowser)('the grid', () => {
     expect(await labels.last().getAttribute('aria-checked')).toBe('false');
     await page.getByRole('menuitem', { name: 'Reset columns' }).click();
     await panel.button('label:tier').waitFor({ state: 'detached' });
+  });
+
+  describe('sorted by a column', () => {
+    const names = () => panel.page.locator('.grid-body .cell.name').allTextContents();
+    const choose = async (role: 'menuitem' | 'menuitemcheckbox', name: string): Promise<void> => {
+      await panel.button('Columns').click();
+      await panel.page.getByRole(role, { name }).click();
+      await panel.page.keyboard.press('Escape');
+    };
+    const sortBy = async (title: string): Promise<void> => {
+      await show([
+        data.row(1, { name: 'a', labels: [['tier', 'web']], size: 900 }),
+        data.row(2, { name: 'b', labels: [['tier', 'db']], size: 100 }),
+      ]);
+      await choose('menuitemcheckbox', 'label:tier');
+      await panel.button(title).click();
+      await expect.poll(names).toEqual(['b', 'a']);
+    };
+
+    it.each([
+      ['label:tier', 'menuitemcheckbox', 'label:tier'],
+      ['label:tier', 'menuitem', 'Reset columns'],
+      ['SIZE', 'menuitemcheckbox', 'SIZE'],
+    ] as const)('ends the sort by %s after the %s "%s"', async (title, role, entry) => {
+      await sortBy(title);
+      await choose(role, entry);
+      await expect.poll(names).toEqual(['a', 'b']);
+    });
+
+    it('keeps the sort if another column leaves, or the panel lacks room for it', async () => {
+      await sortBy('SIZE');
+      await panel.page.setViewportSize({ width: 360, height: 800 });
+      await panel.button('SIZE').waitFor({ state: 'detached' });
+      await choose('menuitemcheckbox', 'label:tier');
+      await panel.button('label:tier').waitFor({ state: 'detached' });
+      await panel.settled();
+      expect(await names()).toEqual(['b', 'a']);
+    });
+  });
+
+  it('gives no verdict on a filter while the list runs', async () => {
+    await show(data.rows(0, 3));
+    const verdict = panel.page.locator('.none p');
+    await panel.textbox('Filter').fill('absent');
+    await verdict.waitFor();
+    let sendRows: (() => void) | undefined;
+    panel.host.list = async (_, emit, stopped) => {
+      sendRows = () => emit({ kind: 'rows', rows: data.rows(0, 2) });
+      await stopped;
+      return data.done();
+    };
+    await panel.run();
+    await expect.poll(() => sendRows).toBeDefined();
+    await panel.says('0 of 0 rows');
+    expect(await verdict.count()).toBe(0);
+    sendRows?.();
+    await panel.says('0 of 2 rows');
+    expect(await verdict.count()).toBe(0);
+  });
+
+  it.each([
+    ['the same list', {}, 'nginx'],
+    ['another list of the resource', { labelSelector: 'app=web' }, ''],
+  ])('has, after a command opens %s, the filter that belongs to it', async (_, edit, filter) => {
+    await show(data.rows(0, 3));
+    const { host } = panel;
+    await panel.textbox('Filter').fill('nginx');
+    await panel.says('3 of 3 rows');
+    const [{ query }] = host.called('list') as [ListParams];
+    await host.tell('runQuery', {
+      handle: host.handle,
+      query: { ...query, ...edit },
+      follow: false,
+    });
+    await expect.poll(() => host.called('list')).toHaveLength(2);
+    await panel.settled();
+    expect(await panel.textbox('Filter').inputValue()).toBe(filter);
   });
 
   it('copies all rows after Ctrl+A, even if text was selected before', async () => {

@@ -8,8 +8,8 @@ export function withoutOldPosition(
   { query, run, intended }: PanelState,
   status: ConnectionStatus,
 ): ListQuery {
-  // A restored or pasted query may be meant for the new source, and so may one that failed on the old.
-  if (!run || !isOfOtherSource(run, status) || intended || run.phase === 'failed') return query;
+  // A restored or pasted query may be meant for the new source.
+  if (!run || !isOfOtherSource(run, status) || intended) return query;
 
   const isRevisionUsed = query.resourceVersion === run.query.resourceVersion;
   const isTokenUsed = query.continueToken === run.query.continueToken;

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListQuery } from '#protocol/model';
+import { PLAIN_VIEW } from '#protocol/queries/panelList';
 import type { PanelState } from '../../../../webview/panel/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { intendedByPaste } from '../../../../webview/panel/query/sourceChoices';
@@ -51,6 +52,23 @@ it.each([revision, { continueToken: 'abc' }])('drops %j when another source open
   expect(state.query).toEqual({ ...emptyQuery, namespace: 'web' });
 });
 
+it.each([revision, { continueToken: 'abc' }])('drops %j after a failed run too', (position) => {
+  const failure = { code: 'etcd', sentence: 'Too new.' } as const;
+  const failed = after(open, ...list(position).slice(0, -1), {
+    type: 'refused',
+    listId: 'l',
+    failure,
+  });
+  expect(after(failed, ...toContext).query).toEqual(emptyQuery);
+});
+
+it('drops pasted label columns when a command opens another resource', () => {
+  const pasted = after(open, ...list({}), { type: 'pastedLabels', keys: ['app'] });
+  const query = { ...emptyQuery, resource: 'services' };
+  const start = { listId: 'm', at: 2, extent: 1, cause: 'fresh', view: PLAIN_VIEW } as const;
+  expect(after(pasted, { type: 'run', query, ...start }).pastedLabels).toBeNull();
+});
+
 it.each<[string, Message[], Partial<ListQuery>]>([
   ['on a reconnect', reconnect, revision],
   [
@@ -62,15 +80,6 @@ it.each<[string, Message[], Partial<ListQuery>]>([
     'that the old source has not read',
     [{ type: 'edit', patch: { resourceVersion: '8', continueToken: 'abc' } }, ...toContext],
     { resourceVersion: '8', continueToken: 'abc' },
-  ],
-  [
-    'that the old source has refused',
-    [
-      ...list(revision).slice(0, -1),
-      { type: 'refused', listId: 'l', failure: { code: 'etcd', sentence: 'Too new.' } },
-      ...toContext,
-    ],
-    revision,
   ],
 ])('keeps a revision %s', (_, messages, kept) => {
   expect(after(open, ...list(revision), ...messages).query).toMatchObject(kept);
