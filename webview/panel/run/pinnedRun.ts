@@ -16,7 +16,7 @@ import type { ConnectionStatus } from '#protocol/connections/status';
 import { isServed, lacksKinds } from '#protocol/costs/served';
 import type { ResourceEntry } from '#protocol/model';
 import { fullResourceName } from '../query/query';
-import { isOfOtherSource, isRunning, progressOf, type Run } from './run';
+import { isOfOtherSource, isRunning, ownReadsOf, progressOf, type Run } from './run';
 import { barsOf } from './runPages';
 import { planOfRun } from './runPlan';
 import { listOfRun } from './shownList';
@@ -108,9 +108,14 @@ export function pinToDraw(
   return listSameResource(pinned.run, run, resources) ? pinned : null;
 }
 
+/** Whether the run made etcd send the whole resource for our watch cache, which its figures leave out. */
+export const hasFilledCache = ({ run }: PinnedFigures): boolean =>
+  ownReadsOf(run).cacheFill !== undefined;
+
 /** Whether both runs did the same job: neither has stopped short of the rows that the other returned. */
 export function didSameJob(pinned: PinnedFigures, now: PinnedFigures): boolean {
   if (lacksKinds(pinned.run.total) || lacksKinds(now.run.total)) return false;
+  if (hasFilledCache(pinned) || hasFilledCache(now)) return false;
 
   const most = Math.max(pinned.returned, now.returned);
   return [pinned, now].every(
@@ -142,11 +147,13 @@ function requestsText(figures: PinnedFigures, other: PinnedFigures): string {
 }
 
 /** The cells of a run's row. It counts the same kind of requests as the `other` run. */
-export const figureTexts = (figures: PinnedFigures, other = figures): string[] => [
-  requestsText(figures, other),
-  figures.work,
-  bytesText(figures.bytes),
-];
+export function figureTexts(figures: PinnedFigures, other = figures): string[] {
+  const { cacheFill } = ownReadsOf(figures.run);
+
+  // The requests that filled the cache are not recorded.
+  if (cacheFill !== undefined) return [UNKNOWN, counted(cacheFill, 'key'), UNKNOWN];
+  return [requestsText(figures, other), figures.work, bytesText(figures.bytes)];
+}
 
 function differenceText(before: number | undefined, now: number | undefined, less: string): string {
   if (before === undefined || now === undefined) return UNKNOWN;

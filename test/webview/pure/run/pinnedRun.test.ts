@@ -8,6 +8,7 @@ import { chartContent } from '../../../../webview/panel/chart/chartContent';
 import {
   apiRequestsText,
   cautions,
+  didSameJob,
   differenceTexts,
   figuresOf,
   figureTexts,
@@ -205,4 +206,25 @@ it.each([
   const view = Pinned({ state: { ...initialState(), pinned, run }, controller: {} as never });
   const lead: unknown = expect.stringMatching(`${text}$`);
   expect(view?.props).toHaveProperty('children.0.props.children', lead);
+});
+
+describe('the run that fills the watch cache', () => {
+  const filling = onEtcd({ servedBy: 'watchcache', cacheFill: 20_000 });
+
+  it('is compared with no other run, whichever is pinned', () => {
+    const [filled, direct] = [figuresOf(filling), figuresOf(onEtcd())];
+    expect([didSameJob(direct, filled), didSameJob(filled, direct)]).toEqual([false, false]);
+    expect(didSameJob(direct, figuresOf(onEtcd({ servedBy: 'watchcache' })))).toBe(true);
+  });
+
+  it('shows the keys of the fill, and no size', () => {
+    expect(figureTexts(figuresOf(filling))).toEqual([UNKNOWN, '20,000 keys', UNKNOWN]);
+  });
+
+  it('says why it is not compared', () => {
+    const state = { ...initialState(), pinned: figuresOf(onEtcd()), run: filling };
+    const lead: unknown = expect.stringContaining('because one filled the watch cache');
+    const view = Pinned({ state, controller: {} as never });
+    expect(view?.props).toHaveProperty('children.0.props.children', lead);
+  });
 });

@@ -9,17 +9,26 @@ import {
   differenceTexts,
   figuresOf,
   figureTexts,
+  hasFilledCache,
   isPinned,
   largestReplyText,
   listSameResource,
   otherRowsText,
   runLabel,
+  type PinnedFigures,
 } from '../../run/pinnedRun';
 import { focusById, type ViewProps } from '../view';
 
 const UNEQUAL_WORK = 'The runs are not compared, because one was stopped or has more to read.';
 const MISSED_KINDS = 'The runs are not compared, because one did not search every kind.';
 const OTHER_RESOURCE = 'The runs are not compared, because they list different resources.';
+const FILLED_CACHE =
+  'The runs are not compared, because one filled the watch cache. Run that list again to see what it costs with a full cache.';
+
+function whyNotCompared(...runs: PinnedFigures[]): string {
+  if (runs.some(({ run }) => lacksKinds(run.total))) return MISSED_KINDS;
+  return runs.some(hasFilledCache) ? FILLED_CACHE : UNEQUAL_WORK;
+}
 
 export function Pinned({ state, controller: { store } }: ViewProps): VNode | null {
   const { pinned, run, status } = state;
@@ -29,12 +38,11 @@ export function Pinned({ state, controller: { store } }: ViewProps): VNode | nul
   const ended = canPin(run) ? now : undefined;
   const isOfOtherResource = ended && !listSameResource(pinned.run, ended.run, state.resources);
   const compared = ended && !isOfOtherResource && didSameJob(pinned, ended) ? ended : undefined;
-  const hasMissedKinds = lacksKinds(pinned.run.total) || lacksKinds(run?.total);
   const changes = ended && [
     otherRowsText(pinned, ended),
     ...(compared
       ? [apiRequestsText(pinned, ended), largestReplyText(pinned, ended)]
-      : [hasMissedKinds ? MISSED_KINDS : UNEQUAL_WORK]),
+      : [whyNotCompared(pinned, ended)]),
   ];
   const lead = isOfOtherResource ? OTHER_RESOURCE : changes?.filter(Boolean).join(' ');
   const unpin = (): void => {
