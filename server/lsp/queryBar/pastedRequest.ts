@@ -1,10 +1,12 @@
 /** Finds the list in a text that the user pasted into the panel. */
 import { maskSecrets } from '#common/secrets/maskSecrets';
 import { contains, type Span } from '#common/sourceText/span';
+import { cellText } from '#common/text/escape';
 import { appliedFilters } from '#common/text/listFilters';
 import { thousands } from '#common/text/numbers';
 import {
   findSwitchAbove,
+  hasContextInPrompt,
   pastedQueryText,
   startsLikeQuery,
 } from '#diagnosis/errorLines/pastedText';
@@ -122,6 +124,12 @@ function droppedText([next, ...later]: readonly Query[]): string[] {
   return [`Only the first command is used, not ${name}${more}.`];
 }
 
+/** Prompts shorten and rename contexts, so we read no name from one. The panel adds the open connection. */
+function ignoredPromptText({ query: { namespace } }: FileRequest): string {
+  const used = namespace === '' ? '' : ` The list uses the namespace "${cellText(namespace)}".`;
+  return `Ignored the context and namespace in the pasted prompt.${used}`;
+}
+
 async function firstRequest(
   worker: DocumentWorker,
   document: HeldDocument,
@@ -138,8 +146,13 @@ async function firstRequest(
   if (first?.request !== undefined) {
     const warnings = [...warningsOf(first, diagnostics), ...droppedText(others)];
     const { client } = fileContextOf(first.request, first, document.getText());
-    const { labelColumns } = first.request;
-    return { request: pasted(fileRequestOf(first.request), warnings, client, labelColumns) };
+    const request = fileRequestOf(first.request);
+    const readsCurrentContext = client?.isKubectl === true && request.context === undefined;
+    if (readsCurrentContext && hasContextInPrompt(pastedText, first.line)) {
+      warnings.push(ignoredPromptText(request));
+    }
+
+    return { request: pasted(request, warnings, client, first.request.labelColumns) };
   }
 
   const reason = diagnostics.find((each) => each.code === 'not-checked' || isError(each));

@@ -178,7 +178,7 @@ describe('a pasted request', () => {
     'time kubectl get pods -n web',
     'ada@box:~$ time kubectl get pods -n web',
     '~/src/shop on main ❯ kubectl get pods -n web',
-    '12:04 (⎈ prod) ~ $ kubectl get pods -n web\nNAME   READY\ncart   1/1',
+    '12:04 (main) ~ $ kubectl get pods -n web\nNAME   READY\ncart   1/1',
     '➜  shop git:(main) $ k get pods -n web',
     'shop main ❯ watch kubectl get pods -n web',
     '# an old one: $ kubectl get nodes\nkubectl get pods -n web',
@@ -191,6 +191,32 @@ describe('a pasted request', () => {
     const pasted = await paste(text);
     expect(pasted).toMatchObject({ query: { resource: 'pods', namespace: 'web' } });
     expect(pasted).not.toHaveProperty('warnings');
+  });
+
+  it.each([
+    ['[me@host ~ (⎈|far:shop)]$ kubectl get pods', ' The list uses the namespace "default".'],
+    ['12:04 (⎈ far) ~ $ k get pods -n web\nNAME   READY', ' The list uses the namespace "web".'],
+    ['~/shop on ☸ far (shop)\n❯ kubectl get pods', ' The list uses the namespace "default".'],
+    ['(⎈|far:shop) me@host:~$ kubectl get pods -A', ''],
+    ['[me@host ~ (⎈|far:shop)]$ kubectl get nodes', ''],
+  ])('says that it ignores the context in the prompt of %j', async (text, namespace) => {
+    const pasted = await paste(text);
+    expect(pasted).toMatchObject({
+      warnings: [`Ignored the context and namespace in the pasted prompt.${namespace}`],
+    });
+    expect(JSON.stringify(pasted)).not.toMatch(/far|shop/);
+  });
+
+  it.each([
+    '[me@host ~ (⎈|far:shop)]$ kubectl get pods --context near',
+    '[me@host ~ (⎈|far:shop)]$ curl http://127.0.0.1:8001/api/v1/pods',
+    'Update Complete. ⎈Happy Helming!⎈\nkubectl get pods',
+    '$ kubectl get pods # ⎈',
+    '$ kubectl get pods\nNAME   NOTE\nweb    ⎈',
+  ])('has no note on a prompt for %j', async (text) => {
+    const pasted = await paste(text);
+    expect(pasted).toHaveProperty('query');
+    expect(JSON.stringify(pasted)).not.toContain('prompt');
   });
 
   it.each([
