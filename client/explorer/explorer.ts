@@ -6,6 +6,7 @@ import { HistoryEntry, type ListQuery } from '#protocol/model';
 import { commands, views } from '#protocol/names';
 import { fits } from '#protocol/messages/schema';
 import { listOfEntry, type PanelList } from '#protocol/queries/panelList';
+import type { QueryToExplain } from '#protocol/queries/queryToExplain';
 import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
 import { DEMO } from '../connections/knownSource';
@@ -38,9 +39,10 @@ const DEMO_LIST: ListQuery = {
   labelSelector: 'app=nginx',
 };
 
-const DEMO_COST = {
+const DEMO_COST: QueryToExplain = {
   query: DEMO_LIST,
   counts: { keys: '20000', matchRate: '1%', objectSize: '2KiB' },
+  isExample: true,
 };
 
 export class Explorer {

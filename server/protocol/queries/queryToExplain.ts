@@ -67,6 +67,8 @@ export interface QueryToExplain {
       readonly isFair: boolean;
     };
   };
+  /** The counts are made up, and are not those of the open source. */
+  readonly isExample?: true;
   readonly inFile?: FileContext;
   readonly lastRun?: RunInFile;
   readonly inLog?: RequestInLog;

@@ -200,6 +200,16 @@ describe.skipIf(noBrowser)('the panel', () => {
       );
     });
 
+    it("says that an example's counts are not the cluster's, until the list runs", async () => {
+      await open(withContext(served.fromCache));
+      const example = { query: emptyQuery, counts: { keys: '20000' }, isExample: true } as const;
+      await panel.host.tell('explainQuery', example);
+      const note = panel.page.getByText("The counts below are an example, not your cluster's.");
+      await note.waitFor();
+      await panel.run();
+      await note.waitFor({ state: 'detached' });
+    });
+
     it('says first that the requests of an audit log all failed, and why', async () => {
       await open(withContext(served.fromCache));
       const inLog = { caller: 'sync', requests: 40, failure: '504: too slow', source: null };

@@ -7,7 +7,7 @@ import type { RequestInLog } from '#protocol/queries/queryToExplain';
 export interface ExplainState {
   readonly given: GivenCost;
   /** A run fills the inputs until the user types or measures. */
-  readonly givenBy: 'nobody' | 'command' | 'run' | 'user';
+  readonly givenBy: 'nobody' | 'command' | 'example' | 'run' | 'user';
   readonly answer: ExplainedList | null;
   /** The query that the answer explains. */
   readonly query: ListQuery | null;
@@ -22,7 +22,11 @@ export type ExplainMessage =
   | { readonly type: 'givenCost'; readonly patch: Partial<GivenCost> }
   /** Undefined: the run no longer applies. */
   | { readonly type: 'givenByRun'; readonly given: GivenCost | undefined }
-  | { readonly type: 'givenByCommand'; readonly counts: Partial<GivenCost> | undefined }
+  | {
+      readonly type: 'givenByCommand';
+      readonly counts: Partial<GivenCost> | undefined;
+      readonly isExample: boolean;
+    }
   | { readonly type: 'explaining'; readonly measuring: boolean }
   /** The answer is out of date. */
   | { readonly type: 'explainStale' }
@@ -59,9 +63,10 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
       };
     }
     case 'givenByCommand': {
-      const { counts } = message;
+      const { counts, isExample } = message;
       const given = { ...nothingExplained.given, ...counts };
-      return { ...explain, given, givenBy: counts ? 'command' : 'nobody' };
+      const origin = isExample ? 'example' : 'command';
+      return { ...explain, given, givenBy: counts ? origin : 'nobody' };
     }
     case 'explaining':
       return { ...explain, measuring: message.measuring, failure: null };

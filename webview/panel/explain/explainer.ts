@@ -143,16 +143,18 @@ export class Explainer {
   open(opened: QueryToExplain): void {
     const { store } = this;
     const { query, run } = store.state;
-    const { inFile, inLog } = opened;
+    const { inFile, inLog, isExample = false } = opened;
+    const shownRun = run && sameQuery(run.query, query) ? run : null;
 
-    // A run has counted what the stored labels only estimate.
-    const counts = runInFile(opened, store.state) ? undefined : opened.counts;
+    // A run has counted what the stored labels only estimate, and what an example makes up.
+    const isCounted = isExample ? shownRun !== null : runInFile(opened, store.state) !== undefined;
+    const counts = isCounted ? undefined : opened.counts;
     this.opened = { ...opened, query, listId: run?.listId };
 
     // Only a later run replaces the command's counts, its log or its newer run.
     const outweighsRun = (counts ?? inLog) !== undefined || hasNewerRun(opened, store.state);
-    this.filledFrom = outweighsRun && run && sameQuery(run.query, query) ? run : null;
-    store.dispatch({ type: 'givenByCommand', counts });
+    this.filledFrom = outweighsRun ? shownRun : null;
+    store.dispatch({ type: 'givenByCommand', counts, isExample });
     this.setClient(inFile?.client);
     store.dispatch({ type: 'tab', tab: 'explain' });
   }

@@ -35,10 +35,10 @@ function setup(status: ConnectionStatus) {
   return { explorer, handles, showPast, explainQuery };
 }
 
-it("explains the walkthrough's list with counts, so that it has figures", () => {
+it("explains the walkthrough's list with counts that it marks as an example", () => {
   const { explorer, explainQuery } = setup(connected);
   explorer.handlers()[commands.explainStored](undefined);
-  expect(explainQuery.mock.calls).toMatchObject([[{ counts: { keys: '20000' } }]]);
+  expect(explainQuery.mock.calls).toMatchObject([[{ counts: { keys: '20000' }, isExample: true }]]);
 });
 
 it('lists on the open connection', async () => {

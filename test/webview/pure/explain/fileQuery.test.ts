@@ -117,3 +117,25 @@ it('knows that a query is from kubectl after a run, but not after an edit', asyn
   await waitFor(() => asked.length === 3);
   expect(asked[2]).not.toHaveProperty('inFile');
 });
+
+describe("an example's counts", () => {
+  const example = { counts: { keys: '20000' }, isExample: true } as const;
+
+  it.each([
+    ['no run', null],
+    ['a run of another query', freshRun('a', emptyQuery, false)],
+  ])('are marked as an example beside %s', async (_, run) => {
+    const { store } = await opened(example, run);
+    expect(store.state.explain).toMatchObject({ given: { keys: '20000' }, givenBy: 'example' });
+  });
+
+  it('are not used beside a run of the same query', async () => {
+    const { store } = await opened(example, freshRun('a', query, false));
+    expect(store.state.explain).toMatchObject({ given: { keys: '' }, givenBy: 'nobody' });
+  });
+
+  it('are the only counts that are marked', async () => {
+    const { store } = await opened({ counts: example.counts }, freshRun('a', query, false));
+    expect(store.state.explain).toMatchObject({ given: { keys: '20000' }, givenBy: 'command' });
+  });
+});

@@ -54,6 +54,12 @@ export function ExplainTab(view: ViewProps): VNode {
   const verdict = isOpen && answer && verdictOf(answer, isDrawnAbove, view);
   return (
     <div class="explain-tab">
+      {givenBy === 'example' && (
+        <p class="example-note">
+          <strong>The counts below are an example, not your cluster's.</strong> Run the list to see
+          your own.
+        </p>
+      )}
       {!explainsRun && (
         <div class="explain-verdict">
           {fromLog(explain)}
