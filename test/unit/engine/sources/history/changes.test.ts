@@ -13,6 +13,17 @@ it('ignores the metadata that the API server changes by itself', () => {
   ]);
 });
 
+it.each<[JsonObject, JsonObject, string[]]>([
+  [{}, { annotations: { note: 'a' } }, ['metadata.annotations.note']],
+  [{ labels: { app: 'a', tier: 'b' } }, {}, ['metadata.labels.app', 'metadata.labels.tier']],
+  [{}, { annotations: {} }, ['metadata.annotations']],
+  [{ labels: { app: 'a' } }, { labels: 'damaged' }, ['metadata.labels']],
+  [{}, { data: 'text' }, ['metadata.data']],
+  [{}, { affinity: { nodeAffinity: {} } }, ['metadata.affinity']],
+])("names the keys of a user's map that comes or goes: %j to %j", (older, newer, fields) => {
+  expect(changedPaths({ metadata: older }, { metadata: newer }).map(pathText)).toEqual(fields);
+});
+
 const entry = (manager: string, fieldsV1: JsonObject, time = '2026-01-01T10:00:00Z') => ({
   manager,
   time,
