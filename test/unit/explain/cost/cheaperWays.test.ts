@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
 import { cheaperWays } from '#explain/cost/cheaperWays';
 import { asked, PODS, server, share, WALK } from './support';
 
@@ -156,6 +157,44 @@ describe('cheaper ways', () => {
       expect(
         savings(asked(failed(4)), { keys: 300, resourceKeys: 300, ...at(40) }, '1.30'),
       ).toEqual([]);
+    });
+  });
+
+  describe('for a large list from the watch cache', () => {
+    const LARGE = { keys: 20_000, bytesPerKey: exactly(6000) };
+    const names = (request: ReturnType<typeof asked>, version = '1.38', known = {}) =>
+      cheaperWays(request, server(version), { ...LARGE, ...known }).map(({ name }) => name);
+
+    it.each(['pods', 'namespaces/a/secrets'])('begin with pages on 1.38, for %s', (uri) => {
+      const [pages] = cheaperWays(asked(uri), server('1.38'), LARGE);
+      expect(pages).toMatchObject({ name: 'pages', cost: { requests: { likely: 40 } } });
+      expect(pages?.saves).toContain("the client's memory");
+    });
+
+    it.each<[string, ReturnType<typeof asked>, string?, object?]>([
+      ['later pages read etcd', asked('pods'), '1.33'],
+      ['each page scans the rest', asked('pods'), '1.37'],
+      [
+        'only the first page has an index',
+        asked('pods?fieldSelector=spec.nodeName%3Da'),
+        '1.38',
+        { nodes: 4, matches: share(0.25) },
+      ],
+      ['the cache would ignore the limit', asked('pods?resourceVersion=0')],
+      ['a limit would make the version exact', asked('pods?resourceVersion=7')],
+      ['the list has a limit', asked('pods?limit=5000')],
+      ['it is a watch', asked('pods?watch=1')],
+      ['kubectl would keep all pages', asked('pods', { isKubectl: true })],
+      ['one page has all objects', asked('pods'), '1.38', { keys: 400, bytesPerKey: undefined }],
+      ['the response is small', asked('pods'), '1.38', { keys: 900, bytesPerKey: exactly(500) }],
+      ['the objects were not counted', asked('pods'), '1.38', { keys: undefined }],
+    ])('have no pages if %s', (_, request, version, known) => {
+      expect(names(request, version, known)).not.toContain('pages');
+    });
+
+    it('have no pages if the version is unknown', () => {
+      const ways = cheaperWays(asked('pods'), UNKNOWN_SERVER, LARGE);
+      expect(ways.map(({ name }) => name)).not.toContain('pages');
     });
   });
 
