@@ -4,6 +4,7 @@ import { adviceParts, ADVICE_PAGES, type ErrorAdvice } from '#protocol/wording/e
 import {
   explainLoggedError,
   explainPaste,
+  looksLogged,
   paragraphsOf,
 } from '#diagnosis/errorLines/explainErrors';
 import { isOfOtherProgram } from '#diagnosis/errorLines/isOfOtherProgram';
@@ -22,7 +23,10 @@ export function errorHover(document: TextDocument, line: number): Hover | undefi
   // Source code and prose may have an error's words, so there the line must look logged.
   const isLog = LOG_LANGUAGES.has(document.languageId) || traceIdOf(text) !== undefined;
   const paste = explainPaste(text);
-  const logged = isLog && paste.errors.length > 0 ? paste.errors : (explainLoggedError(text) ?? []);
+  if (paste.status && !isLog && !looksLogged(text)) return undefined;
+
+  const takesAll = (isLog || paste.status !== undefined) && paste.errors.length > 0;
+  const logged = takesAll ? paste.errors : (explainLoggedError(text) ?? []);
   const ours = [logged].flat().filter((error) => !isOfOtherProgram(error, text));
   const errors = paragraphsOf({ ...paste, errors: ours });
   if (errors.length === 0) return undefined;

@@ -92,6 +92,24 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.palette('View: Close All Editors');
   });
 
+  it('gives the causes of a 429 beside a path, and offers no cheaper list meanwhile', async () => {
+    const code = workbench();
+    await code.palette(`etcd LIST: ${COMMAND}`);
+    await code.quickInput.getByText('Paste an error').waitFor();
+    await code.answer('WARN skipped: HTTP 429 from https://192.0.2.1/api/v1/services');
+    const panel = await explained(code, /Flow control rejects requests/);
+    await panel.frame
+      .locator('.explain-verdict')
+      .getByText(/Kubernetes version/)
+      .first()
+      .waitFor();
+    await pictures(code, 'status beside a path');
+    expect(await panel.region('Cheaper ways').count()).toBe(0);
+    await panel.frame.getByRole('button', { name: 'Dismiss' }).click();
+    await panel.region('Cheaper ways').waitFor();
+    await code.palette('View: Close All Editors');
+  });
+
   it('asks for a paste if the line at the cursor has no answer', async () => {
     const code = workbench();
     await code.openFile('operator.log');

@@ -96,7 +96,7 @@ export function reasonOfUnknownCause(line: string): StatedReason | undefined {
 }
 
 /** The kind of objects of the informer that logged a line. */
-export const informerKind = (line: string): string | undefined =>
+const informerKind = (line: string): string | undefined =>
   CACHER.test(line) ? undefined : INFORMER.exec(line)?.[1];
 
 /** Says what the error means for the informer that logged these lines. Empty if none did. */

@@ -20,6 +20,7 @@ import {
   reasonOfStep,
 } from '#diagnosis/reasons/findReason';
 import type { Fault, StatedReason } from '#diagnosis/reasons/model';
+import { TURNED_AWAY, type Status } from '#diagnosis/reasons/statuses';
 import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
 import { describeRepeats } from './describeRepeats';
@@ -30,9 +31,15 @@ import {
   reasonOfUnknownCause,
   subjectText,
 } from './errorContext';
-import { adviseInformer, CHECK_SERVER, isRefused, judgeOwnTimeout } from './judgeMeasurement';
+import {
+  adviseInformer,
+  CHECK_SERVER,
+  isRefused,
+  judgeOwnTimeout,
+  refusedText,
+} from './judgeMeasurement';
 import { findApiUri, findRequest } from './namedRequest';
-import { readMeasurements } from './readMeasurements';
+import { readMeasurements, type Measurement } from './readMeasurements';
 import { summarizeWithTimes } from './summarizeWithTimes';
 
 /** An explained error. Its texts may have names, or a masked cause, from the user's input. */
@@ -53,7 +60,8 @@ const MAX_LINES_OF_REASON = 200;
 const SLOW_STEP_MS = 1000;
 /** The reasons of 401, and of a read's 403. */
 export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
-const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
+const REFUSALS = [...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready'];
+const TURNED_AWAY_REASONS = TURNED_AWAY.flatMap(({ causes }) => causes);
 const ETCDCTL_GIVES_UP =
   /^(?:Error: |\S+ is unhealthy: [\w ]+: |Failed to .+ \()context deadline exceeded\)?$/;
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
@@ -93,27 +101,30 @@ export interface ExplainedPaste {
   /** What the lines measured. It comes before the errors. */
   readonly measured: readonly ErrorAdvice[];
   readonly errors: readonly ExplainedError[];
-  /** Set if the text has only a status. `errors` are then its usual causes, of which any may be true. */
+  /** Set if the text has a status without its message. `errors` are then its usual causes, of which any may be true. */
   readonly status?: StatusWords;
   /** The first measured request or range, if there is one. */
   readonly request: { readonly text: string; readonly isOwn: boolean } | undefined;
   /** That request got 401, 403 or 429. If nothing measured one, all errors say so. */
   readonly isRefused?: boolean;
+  /** Likewise for 403, 410 or 429. Cheaper requests would distract from the cause. */
+  readonly isTurnedAway?: boolean;
 }
 
 /** Explains all that a text measured or states, and each reason once. */
 export function explainPaste(text: string): ExplainedPaste {
   const entries = [...readEntries(text)];
-  const all = entries.slice(0, MAX_MEASURED_ENTRIES).map((entry) => entry.text);
+  const first = entries.slice(0, MAX_MEASURED_ENTRIES);
+  const all = first.map((entry) => entry.text);
   const allLines = entries.flatMap((entry) => entry.lines);
   const reasons = withoutEtcdctlTimeout(findReasons(entries), allLines);
-  const measured = readMeasurements(all);
+  const measured = readMeasurements(first);
   const own = measured.filter(isOwnRequest);
   const errors = reasons.map(({ found, lines }) => {
     const isClients410 =
       found.reason.id === 'revision-too-old' && fittedReason(found).fault === 'client';
-    const repeats = isClients410 ? describeRepeats(allLines) : undefined;
-    const error = { ...describeError(found, lines, all), ...repeats };
+    const usual = describeError(found, lines, all);
+    const error = { ...usual, ...(isClients410 && describeRepeats(usual.meaning, allLines)) };
     const isOwn = lines.every((line) => own.some((one) => one.text.includes(line)));
     return isOwn && ADVISES_CLIENT.includes(error.fault)
       ? { ...error, advice: CHECK_SERVER }
@@ -135,21 +146,86 @@ export function explainPaste(text: string): ExplainedPaste {
       const isInternal = by === 'etcd' || (by === 'server' && isOwn);
       return isInternal && verb === 'list';
     });
-  const areRefusals = errors.length > 0 && errors.every(({ reason }) => REFUSALS.has(reason));
-  return {
+  const areAll = (ids: readonly string[]): boolean =>
+    errors.length > 0 && errors.every(({ reason }) => ids.includes(reason));
+  const status = TURNED_AWAY.find(({ code }) => code === request?.code);
+  const paste = {
     measured: shown.map(({ summary, meaning, advice }) => ({ summary, meaning, advice })),
     errors,
     request: request && { text: request.text, isOwn: isOwnRequest(request) },
-    isRefused: request ? isRefused(request) : areRefusals,
+    isRefused: request ? isRefused(request) : areAll(REFUSALS),
+    isTurnedAway: request ? status !== undefined : areAll(TURNED_AWAY_REASONS),
+  };
+
+  // A client logged a request and its status, and nothing that would choose among the causes.
+  const [only, second] = shown;
+  const isBare = errors.length === 0 && second === undefined && request?.ms === undefined;
+  if (!only || !status || request?.by !== 'client' || !isBare) return paste;
+
+  const fitting = status.causes.filter((id) => mayCause(id, request));
+  return {
+    ...paste,
+    measured: [{ summary: only.summary, meaning: refusedText(request), advice: '' }],
+    ...describeStatus({ ...status, causes: fitting }),
+  };
+}
+
+/** Whether a usual cause of a status is possible for this request. */
+function mayCause(id: string, { verb, uri, objectRef }: Measurement): boolean {
+  const isRead = ['get', 'list', 'watch'].includes(verb);
+  switch (id) {
+    case 'quota':
+    case 'admission-denied':
+      return !isRead;
+    case 'cache-not-ready':
+      return isRead;
+    case 'disruption-budget':
+      return objectRef?.subresource === 'eviction';
+    case 'list-expired':
+      return verb !== 'watch';
+    case 'revision-too-old':
+      return !/[?&]continue=[^&]/.test(uri);
+    default:
+      return true;
+  }
+}
+
+/** Lists the usual causes of a status. Without the message, we cannot choose one. */
+export function describeStatus(status: Status): Pick<ExplainedPaste, 'status' | 'errors'> {
+  const { code, name, causes, ordinaryCause } = status;
+  const errors = causes.flatMap((id): ExplainedError[] => {
+    const reason = reasonById(id);
+    if (reason === undefined) return [];
+
+    const detail = id === 'list-expired' ? 'its continue token has expired' : undefined;
+    const error = describeError({ reason, name: '', detail }, []);
+    return [{ ...error, advice: reason.nextStep ?? error.advice }];
+  });
+  const hasSeveral = errors.length > 1 || ordinaryCause !== undefined;
+  const what = hasSeveral ? 'one of these causes' : 'this cause';
+  return {
+    errors,
+    status: {
+      lead: `From an API server, ${code} ${name} usually has ${what}:`,
+      ordinaryCause,
+      end: 'The whole error says more. A proxy, an ingress or a registry may send this status too.',
+    },
   };
 }
 
 /** The paragraphs of the hover, the panel and the command line. */
-export function paragraphsOf({ measured, errors, status }: ExplainedPaste): ErrorAdvice[] {
+export function paragraphsOf(paste: ExplainedPaste): ErrorAdvice[] {
+  const paragraphs = plainParagraphs(paste);
+  return paste.isTurnedAway
+    ? paragraphs.map((each) => ({ ...each, hidesCheaper: true }))
+    : paragraphs;
+}
+
+function plainParagraphs({ measured, errors, status }: ExplainedPaste): ErrorAdvice[] {
   if (status === undefined) return [...measured, ...errors];
 
   const { lead, ordinaryCause, end } = status;
-  const paragraphs = [{ summary: lead, meaning: '', advice: '' }];
+  const paragraphs = [...measured, { summary: lead, meaning: '', advice: '' }];
   if (ordinaryCause) paragraphs.push({ summary: ordinaryCause, meaning: '', advice: '' });
   for (const { summary, advice } of errors) paragraphs.push({ summary, meaning: '', advice });
   return [...paragraphs, { summary: '', meaning: end, advice: '' }];
@@ -216,6 +292,8 @@ function reasonsOfEntry({ text, lines }: PastedEntry): StatedReason[] {
 const LOGGED =
   /\b[IWEF]\d{4} \d|\d\d:\d\d:\d\d|\blevel"?[=:]|\berr(?:or)?"?(?:=|: ?"|: \w+ \w)|^\s*[Ee]rror\b(?! [=:]?=)|\b[Ff]ailed to (?:list|watch) \*|"message": ?"|\bReason: /;
 
+export const looksLogged = (line: string): boolean => LOGGED.test(line);
+
 /** Explains a line of any file, if it looks logged: prose and code may have an error's words. */
 export function explainLoggedError(whole: string): ExplainedError | undefined {
   const line = plainLine(whole);
@@ -228,7 +306,7 @@ export function explainLoggedError(whole: string): ExplainedError | undefined {
 
   const quotesServer = reasonOfAnswer({ code: 0, message: line, uri: '' }) !== undefined;
   const startsWithError = found.reason.line?.exec(line)?.index === 0;
-  return quotesServer || startsWithError || LOGGED.test(line)
+  return quotesServer || startsWithError || looksLogged(line)
     ? describeError(found, [line])
     : undefined;
 }

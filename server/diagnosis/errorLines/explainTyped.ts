@@ -1,25 +1,25 @@
 /** Explains what people type when they ask: a status, or a part of an error. */
+import { lowerFirst } from '#common/text/sentences';
 import { reasonById, reasonOfQuote } from '#diagnosis/reasons/findReason';
-import type { Status } from '#diagnosis/reasons/statuses';
 import { readEntries } from './cleanPaste';
 import {
   describeError,
+  describeStatus,
   explainPaste,
   paragraphsOf,
   type ExplainedError,
   type ExplainedPaste,
 } from './explainErrors';
-import { findStatus } from './findStatus';
+import { findStatus, SEARCH } from './findStatus';
 
 /** A longer text was pasted, and has the whole error if it has one. */
 const MAX_TYPED_LENGTH = 400;
 /** A program wrote a line with a time in seconds or with JSON, so nobody shortened its error. */
 const LOG_LINE = /\d\d:\d\d:\d\d|\{\s*"/;
-/** A command that searches for an error has not failed with it. */
-const SEARCH =
-  /\| ?(?:[ef]?grep|rg|jq|awk|findstr|select-string|sls) .*|--contains[ =](["']).*?\1|jsonpath=.?\{.*\}/gi;
 /** The first line of `curl -i`, which headers follow. */
 const STATUS_LINE = /^\s*(HTTP\/[\d.]+ \d{3})\b[^\n]*\n[\w-]+: /;
+/** gRPC's error in Go, Node.js and Python. It does not name the server. */
+const OVER_GRPC_LIMIT = /received message larger than max/i;
 
 /**
  * Like `explainPaste`, for a text that the user asks us to explain. That is reason enough to accept
@@ -27,6 +27,9 @@ const STATUS_LINE = /^\s*(HTTP\/[\d.]+ \d{3})\b[^\n]*\n[\w-]+: /;
  */
 export function explainTyped(text: string, paste = explainPaste(text)): ExplainedPaste {
   if (paragraphsOf(paste).length > 0) return paste;
+
+  const overLimit = describeGrpcLimit(text);
+  if (overLimit !== undefined) return { ...paste, errors: [overLimit] };
 
   const typed = STATUS_LINE.exec(text)?.[1] ?? text;
   if (typed.length > MAX_TYPED_LENGTH || LOG_LINE.test(typed)) return paste;
@@ -39,25 +42,14 @@ export function explainTyped(text: string, paste = explainPaste(text)): Explaine
   return status === undefined ? paste : { ...paste, ...describeStatus(status) };
 }
 
-/** Lists the usual causes of a status. Without the request or the message, we cannot choose one. */
-function describeStatus(status: Status): Pick<ExplainedPaste, 'status' | 'errors'> {
-  const { code, name, causes, ordinaryCause } = status;
-  const errors = causes.flatMap((id): ExplainedError[] => {
-    const reason = reasonById(id);
-    if (reason === undefined) return [];
+/** Explains a reply that exceeds a gRPC client's limit, in a text that shows no sign of etcd. */
+function describeGrpcLimit(text: string): ExplainedError | undefined {
+  const reason = reasonById('reply-too-large');
+  const isStated = readEntries(text).some((entry) =>
+    OVER_GRPC_LIMIT.test(entry.text.replace(SEARCH, '')),
+  );
+  if (reason === undefined || !isStated) return undefined;
 
-    const detail = id === 'list-expired' ? 'its continue token has expired' : undefined;
-    const error = describeError({ reason, name: '', detail }, []);
-    return [{ ...error, advice: reason.nextStep ?? error.advice }];
-  });
-  const hasSeveral = errors.length > 1 || ordinaryCause !== undefined;
-  const what = hasSeveral ? 'one of these causes' : 'this cause';
-  return {
-    errors,
-    status: {
-      lead: `From an API server, ${code} ${name} usually has ${what}:`,
-      ordinaryCause,
-      end: 'The whole error says more. A proxy, an ingress or a registry may send this status too.',
-    },
-  };
+  const error = describeError({ reason, name: '' }, []);
+  return { ...error, summary: `If this was a read of etcd, ${lowerFirst(error.summary)}` };
 }

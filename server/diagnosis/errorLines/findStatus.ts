@@ -1,5 +1,5 @@
-/** Finds the status that a short text asks about, such as `HTTP/2 429` or "what does 410 mean". */
-import { STATUSES, type Status } from '#diagnosis/reasons/statuses';
+/** Finds the status that a short text asks about, such as "what does 410 mean", or that a log line reports. */
+import { STATUSES, TURNED_AWAY, type Status } from '#diagnosis/reasons/statuses';
 
 const anyOf = (words: string): string => `(?:${words.trim().split(/\s+/).join('|')})`;
 
@@ -20,6 +20,9 @@ const OF_API_SERVER = new RegExp(
 /** These send statuses of their own, also in a sentence that names kubectl. */
 const OTHER_SENDER =
   /\b(?:ingress|nginx|registry|images?|pull\w*|probes?|curl|proxy|webpack)\b|:\/\//;
+/** A command that searches for an error has not failed with it. */
+export const SEARCH =
+  /\| ?(?:[ef]?grep|rg|jq|awk|findstr|select-string|sls) .*|--contains[ =](["']).*?\1|jsonpath=.?\{.*\}/gi;
 /** What comes before a status in a sentence, and not before a count, a time such as `500s`, or an object's name. */
 const REPORTS = `${anyOf('returns? returned returning gives says gets got getting seeing with status code error http')}:? (?:an? )?`;
 const FROM_SERVER = 'from (?:the )?(?:api|kube|k8s)\\w*';
@@ -54,4 +57,20 @@ export function findStatus(typed: string): Status | undefined {
     (each) => isOnly(each, text) || (isOfApiServer && isReported(each, text)),
   );
   return second === undefined ? status : undefined;
+}
+
+/** Finds a 403, 410 or 429 in a log line that also has the request's `uri`. */
+export function findStatusBeside(uri: string, line: string): Status | undefined {
+  // A name or a selector in the URI may have any number.
+  const [before = '', after = ''] = line.replace(SEARCH, '').split(uri, 2);
+  const text = `${before} ${after}`.toLowerCase();
+  return TURNED_AWAY.find((status) => {
+    const labelled = String.raw`\b(?:http|(?:http_?)?status|(?:status[ _]?)?code)"?[=: ] ?"?${status.code}\b|\b${status.code} client error`;
+    const afterUri = String.raw`^\W{1,5}(?:${status.code}(?! ?[\w.])|${namesOf(status)}(?:$|[,.")]))`;
+    return (
+      isReported(status, text) ||
+      new RegExp(labelled).test(text) ||
+      new RegExp(afterUri, 'i').test(after)
+    );
+  });
 }

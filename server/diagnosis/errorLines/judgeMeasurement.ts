@@ -210,6 +210,7 @@ function adviseSender(one: Measurement): string | undefined {
   const name = one.phase?.name ?? 'other';
   const isOwn = isOwnRequest(one);
   if (verb === 'keys' && name === 'values') return SEE_USAGE;
+  if (one.by === 'etcd' && name === 'other') return CHECK_ETCD;
 
   if (name === 'etcdList' && (isOwn || isInStorage)) {
     return `${isOwn ? SEE_USAGE : FIND_CLIENT} If small reads are slow too, check etcd.`;

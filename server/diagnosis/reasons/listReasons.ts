@@ -6,6 +6,9 @@ import type { Reason } from './model';
 const NETWORK_ERROR =
   /(?:Get \S+ )?(?:dial tcp|read tcp|net\/http: TLS|tls: |x509: |http2: |(?:unexpected )?EOF)/;
 
+/** What many lines of 410 may mean. They do not show whether one client got them all. */
+export const IF_410_IS_RETRIED = "If these are one client's retries, it misses all changes.";
+
 export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'revision-too-old',
@@ -144,11 +147,12 @@ export const LIST_REASONS: readonly Reason[] = [
     fault: 'client',
     // Any gRPC program logs these words, so they need etcd's limit or a sign of a list.
     line: orInformerError(
-      /message larger than max \(\d+ vs\. 2147483647\)|grpc: message too large \(\d{10,} bytes\)|(?:\betcd|ailed to list \*).{0,600}?received message larger than max|(?:more|larger) than the byte budget|about \d+ bytes, more than its limit of \d/,
+      /message larger than max \(\d+ vs\. 2147483647\)|grpc: message too large \(\d{10,} bytes\)|(?:\betcd|ailed to list \*).{0,600}?[Rr]eceived message larger than max|(?:more|larger) than the byte budget|about \d+ bytes, more than its limit of \d/,
       /.{0,600}?received message larger than max/,
     ),
     title: () => 'the list is too large to read at once',
-    meaning: 'gRPC carries at most 2 GiB, and a client may allow less. Every such read fails.',
+    meaning:
+      'gRPC carries at most 2 GiB, and many clients accept only 4 MiB. Every such read fails.',
     advice: 'Read smaller pages or fewer objects. "etcd-list usage" shows what is large.',
   },
   {

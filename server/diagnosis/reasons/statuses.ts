@@ -74,6 +74,9 @@ export const STATUSES: readonly Status[] = [
   },
 ];
 
+/** With these, the server turns a request away, and the request's own cost is rarely the cause. */
+export const TURNED_AWAY = STATUSES.filter(({ code }) => [403, 410, 429].includes(code));
+
 /** The id of a status's most usual cause. Empty for an unknown status. */
 export const usualCause = (code: number): string =>
   STATUSES.find((status) => status.code === code)?.causes[0] ?? '';

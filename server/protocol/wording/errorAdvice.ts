@@ -6,6 +6,8 @@ export interface ErrorAdvice {
   readonly summary: string;
   readonly meaning: string;
   readonly advice: string;
+  /** The request got 403, 410 or 429, so the Explain tab offers no cheaper one beside this. */
+  readonly hidesCheaper?: boolean;
 }
 
 /** What the extension's host finds in a text by itself, without the language server. */

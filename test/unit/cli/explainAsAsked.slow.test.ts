@@ -48,13 +48,6 @@ describe("the size of kubectl's answer", () => {
     expect(await explain(...SECRETS, command)).toMatch(/ as JSON\)/);
   });
 
-  it.each([
-    ['', "The size of the objects is unknown (kubectl's table is usually smaller)"],
-    ['-o json', 'The size of the objects is unknown'],
-  ])('without a size and with "%s" is worded as: %s', async (flags, sentence) => {
-    expect(await explain('--keys=60', `kubectl get secrets -n lab ${flags}`)).toContain(sentence);
-  });
-
   it("is the table's among the costs too", async () => {
     const text = await explain(...SECRETS, '--verbose', 'kubectl get secrets -n lab');
     expect(text).toMatch(/~30(\.\d)? kB as kubectl's table/);

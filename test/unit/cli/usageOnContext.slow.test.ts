@@ -150,6 +150,13 @@ describe('explain', () => {
     );
   });
 
+  it("also leads from a namespace's Pods to its Jobs, and warns that Secrets are listed", async () => {
+    expect(await explain(300, 'Pod')).toMatch(
+      /usage pods -n north .*\nTo see any Jobs .*every kind, Secrets included.*list usage -n north --kubeconfig/,
+    );
+    expect(await explain(300, 'ConfigMap')).not.toContain('Jobs');
+  });
+
   it('does not for fewer objects, or for a count that the user typed', async () => {
     expect(await explain(299, 'ConfigMap')).not.toContain('etcd-list usage');
     const typed = await runCommand(['explain', 'GET /api/v1/pods', '--keys=5000']);

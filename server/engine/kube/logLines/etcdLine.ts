@@ -25,6 +25,9 @@ const END = /\brange_end:(?:\\*"([^"\\]+)|([^;\s\\"]+))/;
 const LIMIT = /\blimit:([1-9]\d{0,14})/;
 const TOOK = /(?:"(?:took|time spent|duration)\\*": ?\\*"|took too long \()([\d.hmµuns]+)[\\")]/;
 const RESULT = /\brange_response_count:(\d{1,15}) size:(\d{1,15})/;
+/** As a trace, the statistics and a warning name a write. */
+const WRITE =
+  /\] (?:transaction|put|delete_range)|KV\/(?:Txn|Put|DeleteRange)|> (?:put|delete_range):</;
 /** The line is cut inside a value, whose start would read as another range or a smaller size. */
 const CUT_VALUE = /\bkey:\\*"[^"]*" range_end:\\*"?[^"]*$|"range_response_count:[^"]*$/;
 
@@ -52,7 +55,7 @@ export function readEtcdLine(line: string): EtcdLine {
 function verbOf(text: string, key?: string, end?: string): EtcdLine['verb'] {
   if (text.includes('request_put:')) return /\bmod_revision:0\b/.test(text) ? 'create' : 'update';
   if (text.includes('request_delete_range:')) return 'delete';
-  if (/\] (?:transaction|put|delete_range)|KV\/(?:Txn|Put)/.test(text)) return 'write';
+  if (WRITE.test(text)) return 'write';
   if ((key ?? end) === undefined) return undefined;
   if (text.includes('count_only:true')) return 'count';
   if (end === undefined) return 'get';

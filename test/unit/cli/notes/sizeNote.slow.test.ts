@@ -64,20 +64,26 @@ it.each([
   expect(note?.replace(/^1 of 6 objects holds .*MB\)/, '')).toBe(end);
 });
 
-it('is what explain points to if its sample gives no size', async () => {
-  const objects = times(40, 1).map((body, i) => ({
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: `run-${i}`, namespace: 'shop' },
-    ...body,
-  }));
-  const { kubeconfig } = await startFakeCluster(objects);
-  const { stdout } = await runCommand([
-    'explain',
-    'list secrets -n shop',
-    `--kubeconfig=${kubeconfig}`,
-  ]);
-  expect(stdout.replaceAll('\n', ' ')).toContain(
-    'unknown: to see their sizes, list them with "etcd-list get -o table".',
-  );
-});
+it.each([
+  ['Secret', 'list secrets -n shop', ". That includes the Secrets' values."],
+  [
+    'Secret',
+    'kubectl get secret -n shop',
+    ", which is usually more than kubectl's table. That includes the Secrets' values.",
+  ],
+])(
+  'is what explain points to if its sample gives no size of a %s for "%s"',
+  async (kind, query, end) => {
+    const objects = times(40, 1).map((body, i) => ({
+      apiVersion: 'v1',
+      kind,
+      metadata: { name: `run-${i}`, namespace: 'shop' },
+      ...body,
+    }));
+    const { kubeconfig } = await startFakeCluster(objects);
+    const { stdout } = await runCommand(['explain', `--kubeconfig=${kubeconfig}`, query]);
+    expect(stdout.replaceAll('\n', ' ')).toContain(
+      `Object sizes are unknown: "etcd-list get -o table" measures them by downloading the whole objects${end}`,
+    );
+  },
+);

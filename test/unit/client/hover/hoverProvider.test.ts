@@ -89,6 +89,17 @@ describe('hovers on errors', () => {
     expect(await setup().hover('markdown', 5, line)).toBeUndefined();
   });
 
+  it.each([
+    ['log', 'skipped: HTTP 429: GET /api/v1/pods', true],
+    ['markdown', '08:00:01 skipped: HTTP 429: GET /api/v1/pods', true],
+    ['markdown', 'A busy server answers GET /api/v1/pods with HTTP 429.', false],
+    ['log', '08:00:01 grpc: received message larger than max (5000000 vs. 4194304)', false],
+  ])('in %s, explain %j: %s', async (language, line, isExplained) => {
+    const hover = await setup().hover(language, 5, line);
+    expect(hover !== undefined).toBe(isExplained);
+    expect(JSON.stringify(hover ?? '').includes('Flow control rejects')).toBe(isExplained);
+  });
+
   const DEADLINE = 'context deadline exceeded';
   it.each([
     [`08:00:01 charge failed: ${DEADLINE}`, false],

@@ -220,8 +220,27 @@ describe('errors of 410', () => {
 
   it('are counted for the revision that repeats most', () => {
     const text = explained(25, (i) => expired(i < 5 ? 7 : 40));
-    expect(text).toContain('repeats 20 times for the same revision, 40.');
-    expect(text).not.toMatch(/harmless|If it repeats/);
+    expect(text).toContain(
+      "harmless unless it happens often. Revision 40 was refused 20 times. If these are one client's retries, it misses all changes.",
+    );
+  });
+
+  it('are counted over all kinds after a restart, and blame no client', () => {
+    const text = explained(
+      5,
+      (i) => `I0304 08:00:00.00${i}000 1 a.go:1] ${expired(40, `Kind${i}`)}`,
+    );
+    expect(text).toContain(
+      'harmless unless it happens often. Revision 40 was refused 5 times within a second. If',
+    );
+  });
+
+  it.each<[string, (i: number) => string, string]>([
+    ['of klog', (i) => `I0304 08:0${i}:00.000000 1 a.go:1]`, ' within 3 min'],
+    ['in JSON, newest first', (i) => `{"ts":"2026-03-04T1${4 - i}:00:00Z"}`, ' within 3 h'],
+    ['that one line lacks', (i) => (i === 3 ? '' : `2026-03-04T08:0${i}:00Z`), ''],
+  ])('get their period from times %s', (_, time, period) => {
+    expect(explained(4, (i) => `${time(i)} ${expired(40)}`)).toContain(`4 times${period}. If`);
   });
 
   it('leave the meaning of another error alone', () => {
@@ -232,7 +251,7 @@ describe('errors of 410', () => {
       expired(40),
     ].join('\n');
     expect(
-      explainPaste(text).errors.map(({ meaning }) => meaning.includes('repeats 3 times')),
+      explainPaste(text).errors.map(({ meaning }) => meaning.includes('refused 3 times')),
     ).toEqual([false, true]);
   });
 
@@ -241,36 +260,21 @@ describe('errors of 410', () => {
     const text = [...own, expired(40), expired(40), expired(40)].join('\n');
     expect(explainPaste(text).errors.map(({ meaning }) => meaning)).toEqual([
       expect.stringContaining('No client sent'),
-      expect.stringContaining('repeats 3 times for the same revision, 40.'),
+      expect.stringContaining('Revision 40 was refused 3 times.'),
     ]);
   });
 
   it('are counted beyond the lines that a reason keeps', () => {
-    expect(explained(210, () => expired(40))).toContain('repeats 210 times');
+    expect(explained(210, () => expired(40))).toContain('refused 210 times');
   });
 
   it.each<[string, number, (i: number) => string]>([
     ['logged twice', 2, () => expired(40)],
     ['for a new revision each', 20, (i) => expired(i)],
-    ['for another kind each', 20, (i) => expired(40, `Kind${i}`)],
     ['without a revision', 20, () => 'mvcc: required revision has been compacted'],
-  ])('stay harmless if they are %s', (_, count, line) => {
-    expect(explained(count, line)).toContain('harmless unless');
+  ])('are not counted if they are %s', (_, count, line) => {
+    expect(explained(count, line)).toContain('happens often. If it repeats');
   });
-});
-
-it("counts a 410's repeats for each Pod of kubectl logs --prefix", () => {
-  const meaningOf = (...pods: string[]): string | undefined =>
-    explainPaste(
-      pods
-        .map(
-          (pod) =>
-            `[pod/${pod}/agent] watch of *v1.Node ended with: too old resource version: 40 (90)`,
-        )
-        .join('\n'),
-    ).errors[0]?.meaning;
-  expect(meaningOf('a', 'b', 'c')).toContain('harmless');
-  expect(meaningOf('a', 'b', 'b', 'b')).toContain('repeats 3 times');
 });
 
 it.each([

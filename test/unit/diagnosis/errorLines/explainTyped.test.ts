@@ -121,3 +121,26 @@ describe('a part of an error', () => {
     expect(error?.advice).toMatch(/select nodes by that field\.$/);
   });
 });
+
+describe("a reply over a gRPC client's limit", () => {
+  const NODE = 'Error: 8 RESOURCE_EXHAUSTED: Received message larger than max (6100200 vs 4194304)';
+
+  it.each([
+    NODE,
+    '08:00:00 rpc error: code = ResourceExhausted desc = grpc: received message larger than max (6100200 vs. 4194304)',
+    `${'  File "dump.py", line 9, in main\n'.repeat(20)}details = "Received message larger than max (6100200 vs. 4194304)"`,
+  ])('may be a read of etcd, but gets no hover: %j', (text) => {
+    expect(explainTyped(text).errors).toMatchObject([
+      { summary: 'If this was a read of etcd, the list is too large to read at once.' },
+    ]);
+    expect(explainPaste(text).errors).toEqual([]);
+  });
+
+  it('is a read of etcd if the line says so', () => {
+    expect(explainPaste(`etcd: ${NODE}`).errors[0]?.summary).toMatch(/^The list is too large/);
+  });
+
+  it('is not stated by a search for it', () => {
+    expect(reasonsOf('kubectl logs web | grep "received message larger than max"')).toEqual([]);
+  });
+});

@@ -43,6 +43,19 @@ describe('errors of lists and watches in a whole log', () => {
     ]);
   });
 
+  it.each([
+    [EXPIRED, true],
+    [`storage/cacher.go:/pods: ${EXPIRED}`, false],
+    ['etcdserver: permission denied', false],
+  ])('says whether retries of %j would miss all changes', async (line, isSaid) => {
+    const input = `${lines(line, 150, 2).join('\n')}\n`;
+    for (const flags of [[], ['--verbose']]) {
+      const { stdout } = await runCommand(['audit', ...flags, '-'], { input });
+      expect(stdout).toContain('150 lines');
+      expect(stdout.includes("If these are one client's retries, it misses")).toBe(isSaid);
+    }
+  });
+
   it('never takes timeouts for a cause', async () => {
     const timeouts = [lines('context deadline exceeded', 300), lines('http: Handler timeout', 300)];
     expect(await findings(lines(NO_LEADER, 2), ...timeouts)).toMatchObject([

@@ -35,7 +35,7 @@ export function CostList({ state, summary }: SummaryProps): VNode {
 const isEstimated = ({ scanned, sent }: WayFigures): boolean =>
   scanned !== 'unknown' || sent !== 'unknown';
 
-export function CheaperWays({ state, controller, summary }: SummaryProps): VNode {
+export function CheaperWays({ state, controller, summary }: SummaryProps): VNode | null {
   const { cheaper, noSaving } = summary;
   const box = useRef<HTMLElement>(null);
   const hadFocus = box.current?.matches(':focus-within') === true;
@@ -44,6 +44,8 @@ export function CheaperWays({ state, controller, summary }: SummaryProps): VNode
   useLayoutEffect(() => {
     if (hadFocus && !box.current?.matches(':focus-within')) box.current?.focus();
   });
+  if (state.pastedErrors.some(({ hidesCheaper }) => hidesCheaper)) return null;
+
   const { client } = controller.explainer;
   const runForSameClient = (run: CheaperRun): void => {
     controller.lists.runCheaper(run);
