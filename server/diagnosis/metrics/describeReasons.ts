@@ -19,7 +19,11 @@ export function faultyServers({ servers, reasons }: Context): StatedReason[] {
     ...reasons.filter(isFinding).map((each) => each.stated),
     ...[...unavailableGroups(servers)].flatMap((group) => (api ? stated(api, group) : [])),
   ];
-  return [...new Map(all.map((each) => [`${each.reason.id} ${each.name}`, each])).values()];
+
+  // The aggregator also asks a dead API for /apis, and counts those failures without its name.
+  const namesApi = all.some(({ reason, name }) => reason === api && name !== '');
+  const distinct = all.filter(({ reason, name }) => !(namesApi && reason === api && name === ''));
+  return [...new Map(distinct.map((each) => [`${each.reason.id} ${each.name}`, each])).values()];
 }
 
 function kindOf({ reason: { id, fault } }: StatedReason): MetricsFindingKind {
@@ -55,6 +59,7 @@ export function describeReason(
     kind: kindOf(found),
     program: fault === 'watchCache' ? 'kube-apiserver' : found.name || fault,
     resource: own?.resource ?? '',
+    ...(fault === 'aggregatedApi' && found.name === '' && { unnamed: 'aggregatedApi' }),
     sentence: `${upperFirst(clause)}${rest}.`,
     evidence: counts ? [counts, meaning] : [meaning],
     advice: [advice],

@@ -7,7 +7,7 @@ import { kindsText, listText } from '#diagnosis/questions/kindsText';
 import type { Traffic } from '#diagnosis/questions/model';
 import { rowsOf, totalMs } from '#diagnosis/questions/rows';
 import { REVIEWS } from './countedRequests';
-import type { TimeTaken } from './model';
+import type { DescribedFinding, TimeTaken } from './model';
 
 export const NOUNS = {
   list: ['list', 'lists'],
@@ -40,6 +40,15 @@ export function targetText(traffic: readonly Traffic[]): string {
   return isOfPart
     ? [resource, subresource].filter((part) => part !== '').join('/')
     : kindsText(resource);
+}
+
+/** What requests are for, which links their finding to their row of the table. */
+export function targetOf({
+  resource,
+  subresource,
+}: Traffic): Pick<DescribedFinding, 'resource' | 'unnamed'> {
+  if (resource !== '') return { resource };
+  return { resource, unnamed: subresource === '' ? 'unknown' : 'path' };
 }
 
 /** The share of all request time for each name of `shapeText`, the largest first. Skips watches and streams, which stay open. */

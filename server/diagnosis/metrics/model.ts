@@ -72,12 +72,17 @@ export type MetricsFindingKind =
   | 'apiServer'
   | 'restart';
 
+/** What requests without a resource are for: a path such as `/apis`, an aggregated API, or we cannot tell. */
+export type UnnamedTarget = 'path' | 'aggregatedApi' | 'unknown';
+
 export interface DescribedFinding extends Omit<Card, 'when'> {
   readonly kind: MetricsFindingKind;
   /** Names the cause, with the figures. */
   readonly sentence: string;
   /** The resource as `PLURAL.GROUP`. Empty if the finding is not about one. */
   readonly resource: string;
+  /** Set if the finding is about requests without a resource, and not about the whole server. */
+  readonly unnamed?: UnnamedTarget;
   readonly advice: readonly string[];
   /** If a part of the server suffers: the webhook's name, `etcd` or `kube-apiserver`. */
   readonly program?: string;
@@ -104,7 +109,9 @@ export interface Context extends ServerGroup {
   readonly when: string;
 }
 
-export interface RequestRow extends Pick<MetricsFinding, 'server' | 'resource'> {
+export interface RequestRow extends Pick<MetricsFinding, 'server' | 'resource' | 'unnamed'> {
+  /** The row is for an aggregated API, whose requests the other counters miss. */
+  readonly isPassedOn?: boolean;
   readonly lists?: number | undefined;
   readonly gets?: number | undefined;
   readonly writes?: number | undefined;

@@ -161,6 +161,7 @@ function reportOnCounters(
       allClear:
         status === 'healthy' ? `${quietVerdict(checked, [])} ${newerServer}`.trimEnd() : undefined,
       findings,
+      timeSpent,
       notes: [...(isQuiet ? [] : [...timeSpent, ...minor]), ...verdictNotes(groups)],
     },
     resources: rankResourceRows(rows, findings, options.sort),

@@ -20,7 +20,7 @@ export function metricsDocument(report: MetricsReport) {
     blindSpots,
     verdict: {
       headline: verdict.headline,
-      findings: verdict.findings.map(withServerIfAny),
+      findings: verdict.findings.map(({ unnamed: _unnamed, ...rest }) => withServerIfAny(rest)),
       notes: verdict.notes,
     },
     servers: servers.map(({ name, version, dialect, startedAt, at, lines }) => ({

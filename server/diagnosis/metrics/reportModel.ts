@@ -37,6 +37,8 @@ export interface Verdict {
   readonly allClear?: string | undefined;
   /** Most harmful first. */
   readonly findings: readonly MetricsFinding[];
+  /** Sentences on which requests took the time. `notes` or the headline has them too. */
+  readonly timeSpent?: readonly string[];
   /** What the verdict leaves out. */
   readonly notes: readonly Note[];
 }

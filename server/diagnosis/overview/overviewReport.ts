@@ -129,7 +129,12 @@ function reportOn(scrapes: LiveScrapes): MetricsReport {
 
 function loadAnswer(metrics: MetricsReport, watching: Watching | undefined): Answer {
   const { health = [], verdict, findings, blindSpots = [] } = describeMetrics(metrics);
-  const { allClear } = metrics.verdict;
+  const { allClear, timeSpent = [] } = metrics.verdict;
+
+  // The card of a slow server names no requests, and an overview has no table of them.
+  const isSlow = metrics.verdict.findings.some(
+    ({ kind }) => kind === 'etcd' || kind === 'apiServer',
+  );
   const part: OverviewPart = {
     question: 'load',
     status: metrics.status,
@@ -143,7 +148,7 @@ function loadAnswer(metrics: MetricsReport, watching: Watching | undefined): Ans
     }),
     bars: watching && accountBars(watching),
     tables: [],
-    notes: metrics.notes,
+    notes: [...(isSlow ? timeSpent : []), ...metrics.notes],
   };
   return { part, health, blindSpots: allClear === undefined ? blindSpots : metrics.blindSpots };
 }

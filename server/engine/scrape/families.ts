@@ -215,6 +215,9 @@ function nameLabel(role: MetricRole): string | undefined {
   return /^(?:webhook|authorizer|admission)/.test(role) ? 'name' : undefined;
 }
 
+/** A request for the discovery of an aggregated API has the group only in its path. */
+const GROUP_PATH = /^\/apis\/([^/]+)/;
+
 /** Converts a series into a counter, with only the labels that matter for its role. */
 export function counterOf(role: MetricRole, labels: Labels, value: number): Counter {
   const label = (name: string): string => labels.get(name) ?? '';
@@ -223,7 +226,8 @@ export function counterOf(role: MetricRole, labels: Labels, value: number): Coun
     // These counters' label `type` is not a resource. A CRD has the name of its resource.
     const resource = new Map([['resource', label('crd_name')]]);
     const status = label(STATUS_LABELS[role] ?? '');
-    return { ...counterOf('sample', resource, value), role, index: label(named), status };
+    const index = label(named) || (GROUP_PATH.exec(label('subresource'))?.[1] ?? '');
+    return { ...counterOf('sample', resource, value), role, index, status };
   }
 
   const isApi = REQUEST_ROLES.has(role);

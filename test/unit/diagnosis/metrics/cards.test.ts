@@ -1,6 +1,6 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
-import { reportJson } from '#diagnosis/metrics/reportJson';
+import { reportJson, type MetricsDocument } from '#diagnosis/metrics/reportJson';
 import { rankingOf } from '#diagnosis/metrics/resourceTable';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { busyLoads, scrapeText } from '#test/reports/sampleScrape';
@@ -61,6 +61,101 @@ apiserver_request_terminations_total{code="503",component="aggregator",group="a.
   expect(health).toContainEqual({ status: 'trouble', text: '40 requests failed (50 %)' });
 });
 
+describe('requests without a resource', () => {
+  const CALM = `apiserver_request_total{code="200",group="",resource="configmaps",verb="GET"} 1500
+apiserver_request_total{code="200",group="",resource="",subresource="/version",verb="GET"} 4
+`;
+  const DENIED = `authorization_attempts_total{result="allowed"} 1504
+authorization_attempts_total{result="no-opinion"} 120
+`;
+  const gauge = (group: string): string =>
+    `aggregator_unavailable_apiservice{name="v1.${group}"} 1\n`;
+  const unanswered = (path: string, count: number): string =>
+    `apiserver_request_terminations_total{code="503",component="aggregator",group="",resource="",subresource="${path}",verb="GET"} ${count}\n`;
+
+  /** The titles of the cards, and the errors of each row. A star marks a row that a finding is about. */
+  function screenOf(text: string) {
+    const { findings, tables } = describeMetrics(metricsReport([read(text)], [], options), {
+      isVerbose: true,
+      top: 9,
+    });
+    const rows = tables[0].rows.map(
+      ({ cells, item }) =>
+        `${cells[0]?.text} ${cells[5]?.text}${item && 'standsOut' in item && item.standsOut ? ' *' : ''}`,
+    );
+    return { titles: findings.map(({ title }) => title), rows };
+  }
+
+  it('gives denials their own row, and an empty resource in JSON', () => {
+    expect(screenOf(CALM + DENIED).rows).toEqual([
+      '(resource unknown) 120 *',
+      'configmaps 0',
+      '(discovery and other paths) 0',
+    ]);
+
+    const { verdict } = JSON.parse(
+      reportJson(metricsReport([read(CALM + DENIED)], [], options)),
+    ) as MetricsDocument;
+    expect(verdict.findings).toMatchObject([{ kind: 'refused', resource: '' }]);
+    expect(verdict.findings[0]).not.toHaveProperty('unnamed');
+  });
+
+  it('shows no verbs for denials, and does not count them as failures', () => {
+    const { tables, health } = describeMetrics(metricsReport([read(CALM + DENIED)], [], options));
+    expect(tables[0].rows[0]?.cells.map(({ text }) => text).join(' ')).toBe(
+      '(resource unknown) – – – – 120 – –',
+    );
+    expect(health).toContainEqual({ status: 'healthy', text: 'no requests failed' });
+  });
+
+  it('keeps the errors of discovery in its row', () => {
+    const failed =
+      'apiserver_request_total{code="500",group="",resource="",subresource="/apis",verb="GET"} 200\n';
+    expect(screenOf(CALM + failed).rows).toEqual([
+      '(discovery and other paths) 200 *',
+      'configmaps 0',
+    ]);
+  });
+
+  it('gives a dead API one card, with the name from its path', () => {
+    const dead =
+      gauge('tills.example') + unanswered('/apis/tills.example/v1', 90) + unanswered('/apis', 30);
+    expect(screenOf(CALM + dead)).toEqual({
+      titles: ['The aggregated API tills.example is unavailable'],
+      rows: [
+        'tills.example 90 *',
+        '(unknown aggregated API) 30',
+        'configmaps 0',
+        '(discovery and other paths) 0',
+      ],
+    });
+  });
+
+  it('gives two dead APIs a card each', () => {
+    const dead = gauge('tills.example') + gauge('bins.example') + unanswered('/apis', 30);
+    const { findings } = metricsReport([read(CALM + dead)], [], options).verdict;
+    expect(findings.map(({ program, figures }) => [program, figures])).toEqual([
+      ['tills.example', []],
+      ['bins.example', []],
+    ]);
+  });
+
+  it('keeps the card of an aggregated API that nothing names', () => {
+    const { titles, rows } = screenOf(CALM + DENIED + unanswered('/apis', 30));
+    expect(titles[0]).toBe('An aggregated API is unavailable');
+    expect(rows.slice(0, 2)).toEqual(['(resource unknown) 120 *', '(unknown aggregated API) 30 *']);
+  });
+
+  it('ranks the table of a slow server by time, whatever was denied', () => {
+    const labels = 'group="",resource="pods",verb="GET"';
+    const slow = `apiserver_request_total{code="200",${labels}} 100
+apiserver_request_duration_seconds_count{${labels}} 100
+apiserver_request_duration_seconds_sum{${labels}} 300
+`;
+    expect(screenOf(CALM + DENIED + slow).rows[0]).toBe('pods 0');
+  });
+});
+
 it('calls the reason for 429s a guess if no counter states it', () => {
   const [first] = metricsReport([read(scrapeText(busyLoads))], [], options).verdict.findings;
   expect(first).toMatchObject({ kind: 'rejected', basis: 'guessed' });
@@ -80,9 +175,10 @@ apiserver_request_duration_seconds_sum{${labels}} ${n * count * seconds}
       series('GET', 'configmaps', 40, 2) + series('GET', '', 20, 2) + series('PUT', 'nodes', 30, 2),
     );
   };
-  const [card] = describeMetrics(metricsReport([scrape(1)], [scrape(0)], options)).findings;
-  expect(card?.basis).toBe('guessed');
-  expect(card?.figures.at(-1)).toBe('gets of ConfigMaps took 57 % of request time');
+  const { findings, notes } = describeMetrics(metricsReport([scrape(1)], [scrape(0)], options));
+  expect(findings[0]?.basis).toBe('guessed');
+  expect(findings[0]?.figures.join()).not.toContain('of request time');
+  expect(notes.join()).toContain('Gets of ConfigMaps took 57 % of request time');
 });
 
 it('calls gets of /api and /apis API discovery', () => {

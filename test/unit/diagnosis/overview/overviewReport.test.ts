@@ -70,6 +70,25 @@ describe.each(['1.31.4', '1.34.3'])('anonymizing the drill on %s', (release) => 
   });
 });
 
+it.each([
+  ['a slow server', 300, 0, ['Gets of Pods took 100 % of request time.']],
+  ['a slow etcd', 300, 290, ['Gets of Pods took 100 % of request time.']],
+  ['a fast server', 0.3, 0, []],
+])('says where the time went only if it was slow: %s', (_, seconds, etcdSeconds, notes) => {
+  const labels = 'group="",resource="pods"';
+  const scrape = (n: number) =>
+    read(`apiserver_request_total{code="200",${labels},verb="GET"} ${n * 100}
+apiserver_request_duration_seconds_count{${labels},verb="GET"} ${n * 100}
+apiserver_request_duration_seconds_sum{${labels},verb="GET"} ${n * seconds}
+etcd_request_duration_seconds_count{${labels},operation="get"} ${n * 100}
+etcd_request_duration_seconds_sum{${labels},operation="get"} ${n * etcdSeconds}
+`);
+  const scrapes = { older: [scrape(1)], newer: [scrape(2)], health: ready };
+  const { parts } = overviewReport({ ...drillReading('1.34.3'), scrapes });
+  const load = parts.find(({ question }) => question === 'load');
+  expect(load?.notes.filter((note) => note.includes('of request time'))).toEqual(notes);
+});
+
 it('shows Events below the largest resources, since the server does not tell their size', () => {
   const storage = new ScrapeReader('a', STORAGE_ROLES);
   for (const resource of ['events', 'pods', 'nodes', 'secrets', 'services', 'configmaps']) {
