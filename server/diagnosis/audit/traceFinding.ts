@@ -6,13 +6,15 @@ import type {
   TracedRequest,
 } from '#protocol/reports/audit';
 import { MEASURES, type AuditMeasure } from '#protocol/reports/auditMeasures';
-import { trafficOf } from '#diagnosis/questions/causes';
+import { symptomsOf, trafficOf } from '#diagnosis/questions/causes';
 import { compareVictim, extraWork, type RateChange } from '#diagnosis/questions/changes';
 import type { RecurringCause } from '#diagnosis/questions/diagnose';
 import { totalsOf } from '#diagnosis/questions/groups';
 import type { RequestOutcome, Traffic } from '#diagnosis/questions/model';
 import { isForOneObject } from '#diagnosis/questions/latency';
 import { rowsWithin } from '#diagnosis/questions/periods';
+import { relistsOf } from '#diagnosis/questions/relists';
+import { countOf } from '#diagnosis/questions/rows';
 import type { SenderDemand } from '#diagnosis/questions/senderDemand';
 import { isSlow } from '#diagnosis/questions/symptoms';
 import { MIN_SLOW_MS } from '#diagnosis/questions/tuning';
@@ -50,11 +52,15 @@ export function traceFinding(
   // A slow server delays everybody, so no request stands for it.
   if (failure === undefined && kind !== 'webhook') return { measure, requests: [] };
 
-  const requests = trafficOf(cause)
-    .slice(0, MAX_REQUESTS)
-    .map((traffic) =>
-      traced(compareVictim(traffic, cause.episode, context.diagnosis.input), context),
-    );
+  const { input } = context.diagnosis;
+
+  // An informer's first list has a row of its own, which shows no repeats.
+  const relists = symptomsOf(cause)
+    .flatMap((each) => relistsOf(each, input))
+    .filter(({ rows }) => countOf(rows) > 1);
+  const requests = [trafficOf(cause), relists.map(({ traffic }) => traffic)]
+    .flatMap((some) => some.slice(0, MAX_REQUESTS))
+    .map((traffic) => traced(compareVictim(traffic, cause.episode, input), context));
   return { measure, requests };
 }
 

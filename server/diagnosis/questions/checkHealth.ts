@@ -133,7 +133,7 @@ function checkSpeed(traffic: readonly Traffic[], symptoms: readonly Symptom[]): 
 
   // The median is high, or a symptom is at least as slow as the median or as `MIN_SLOW_MS`.
   const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, MIN_SLOW_MS);
-  let text = `latency ${duration(ms)}`;
+  let text = `typical get or write ${duration(ms)}`;
   if (hasPeak) text += `, but ${duration(worstMs)} for some requests`;
   else if (worstMs > 0 && isSlow && ms < MAX_FAST_MS) text += ', but some requests are slow';
   return { status: isSlow ? 'trouble' : 'healthy', text };

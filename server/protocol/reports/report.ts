@@ -18,7 +18,7 @@ export interface Report {
 
 export interface HealthCheck {
   readonly status: Status;
-  /** Such as `etcd ready` or `latency 12 ms`. */
+  /** Such as `etcd ready` or `no requests failed`. */
   readonly text: string;
 }
 

@@ -28,14 +28,19 @@ export function entryTexts(
   const timeText = (at: number): string =>
     (hasDays ? `${utcDay(at).slice(5)} ` : '') + utcClock(at);
   const start = timeText(since);
-  const length = lengthText(until - since);
-  if (others.length === 0) return { start, length: isOngoing ? `${length}+` : length, texts };
+  const isLast = others.every((time) => time.until < since);
+  const length = lengthText(until - since) + (isOngoing && isLast ? '+' : '');
+  if (others.length === 0) return { start, length, texts };
 
-  const listed = others.slice(-MAX_OTHER_TIMES).map((time) => timeText(time.since));
-  const listsAll = listed.length === others.length;
-  const lead = listsAll ? 'also' : `${counted(count - 1, 'more time')}, last`;
-  const ongoing = isOngoing ? ', ongoing' : '';
-  const ending = [texts.pop(), `${lead} at ${listed.join(', ')}${ongoing}`].filter(Boolean);
+  // The entry's own time is the worst, so the others may be earlier or later.
+  const starts = (some: typeof times): string =>
+    some.map((time) => timeText(time.since)).join(', ');
+  const repeats =
+    others.length <= MAX_OTHER_TIMES
+      ? `also at ${starts(others)}`
+      : `worst of ${counted(count, 'episode')}, first at ${starts(times.slice(0, 1))}, last at ${starts(times.slice(-1))}`;
+  const ongoing = isOngoing && !isLast ? ', ongoing' : '';
+  const ending = [texts.pop(), repeats + ongoing].filter(Boolean);
   return { start, length, texts: [...texts, ending.join('; ')] };
 }
 

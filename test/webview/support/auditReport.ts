@@ -166,7 +166,7 @@ export function finishedAudit(culprit = 'crawler'): AuditReport {
     from: START,
     to: START + LENGTH * MINUTE,
     status: 'trouble',
-    health: [{ status: 'healthy', text: 'latency 8.0 ms' }],
+    health: [{ status: 'healthy', text: 'typical get or write 8.0 ms' }],
     blindSpots: [],
     total: figures(210, 690, 60),
     findings: [

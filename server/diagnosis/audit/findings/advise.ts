@@ -63,10 +63,11 @@ export function adviseRead(input: AdviceInput): AuditAdvice | undefined {
 function advisersFor({ ranked, program }: AdviceInput): readonly Adviser[] {
   const { verb } = ranked.row.shape;
   if (verb === 'deletecollection') return [];
-  if (program.category === 'kubernetes') return [stopRelisting, startSlowly];
+  if (program.category === 'kubernetes') return [allowWatch, stopRelisting, startSlowly];
   if (verb === 'watch') return [resumeWatch, selectOwnNode, startSlowly];
 
   return [
+    allowWatch,
     skipEvents,
     keepLessHistory,
     selectOwnNode,
@@ -207,6 +208,14 @@ function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefine
 
 const isRepeated = ({ ranked, program, hasFinding }: AdviceInput): boolean =>
   (hasFinding || ranked.repeats >= MANY_LISTS) && readsAgain(ranked, program);
+
+export const ALLOW_WATCH = advice(
+  'If it should have the objects that it lists, grant its account "watch" on them. Otherwise stop the client.',
+);
+
+function allowWatch({ ranked }: AdviceInput): AuditAdvice | undefined {
+  return ranked.refusedWatches > 0 ? ALLOW_WATCH : undefined;
+}
 
 const FIND_RESTARTS =
   'Find out why its informer keeps starting over, such as a crash loop or an expired watch.';
@@ -349,9 +358,7 @@ export const FIND_OTHER_WRITER = advice(
 export const adviseRelists = ({ name }: RankedProgram): AuditAdvice =>
   advice(`Let ${name} change the CRD less often: each change ends all watches of its objects.`);
 
-export const UNDO_FLOW_CONTROL = advice(
-  "If that change is the cause, undo it. Or raise nominalConcurrencyShares and queues in the client's priority level.",
-);
+export const UNDO_FLOW_CONTROL = advice('If that change is the cause, undo it.');
 
 /**
  * Advice for a program that gets 429. `isStorm`: the program does not back off. `culprit` names the

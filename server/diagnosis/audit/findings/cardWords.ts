@@ -3,14 +3,12 @@ import { counted, thousands } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import { utcClock, utcDay } from '#common/text/utcTime';
 import { MAX_TITLE_WORDS } from '#protocol/wording/cardText';
-import type { ClientCause } from '#diagnosis/questions/causes';
 import { CRDS } from '#diagnosis/questions/changes';
-import { outcomeText } from '#diagnosis/questions/describeCause';
 import { kindsText, kindText } from '#diagnosis/questions/kindsText';
 import type { CountedRow, Period } from '#diagnosis/questions/model';
 import { datesOf, lengthOf } from '#diagnosis/questions/periods';
-import { countOf, meanMs } from '#diagnosis/questions/rows';
-import { FEW_REQUESTS, MIN_EPISODE_MS, TIME_SLACK_MS } from '#diagnosis/questions/tuning';
+import { countOf } from '#diagnosis/questions/rows';
+import { FEW_REQUESTS, MIN_EPISODE_MS } from '#diagnosis/questions/tuning';
 import { accountName } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
 import type { RankedProgram } from '../rank/rankPrograms';
@@ -92,36 +90,14 @@ export function howOftenText(rows: readonly CountedRow[], count = countOf(rows))
   return `every ${duration(Math.max(1000, pauseMs)).replace('.0 ', ' ')}`;
 }
 
-/** The symptoms that a client can cause in others, the worst first. */
-const HARMS = ['failing', 'throttled', 'slow'] as const;
-
-/** The worst that other programs suffered, such as `579 requests from other clients got 429 from 23:43`. */
-export function harmFigure(
-  { demand, symptoms }: ClientCause,
-  logTimes: Period | undefined,
-): string | undefined {
-  for (const kind of HARMS) {
-    const rows = symptoms
-      .flatMap((symptom) => (symptom.kind === kind ? symptom.affected : []))
-      .filter(({ traffic }) => traffic.sender !== demand.mostAdded.sender)
-      .flatMap((each) => each.rows);
-    if (rows.length === 0) continue;
-
-    // The card has the client's time, and the chart marks that of the harm, which may begin later.
-    const since = datesOf(rows)?.since ?? 0;
-    const isLater = since - demand.episode.since > TIME_SLACK_MS;
-    const from = isLater ? ` from ${episodeClock(demand.episode, logTimes)(since)}` : '';
-    return `${counted(countOf(rows), 'request')} from other clients ${outcomeText(kind, meanMs(rows))}${from}`;
-  }
-
-  return undefined;
-}
-
 /** An episode that is shorter than this shows its times with seconds. */
 const SHORT_EPISODE_MS = 600_000;
 
 /** Formats an episode's times. In a log of several days, the start and any later day get their date. */
-function episodeClock(episode: Period, logTimes: Period | undefined): (at: number) => string {
+export function episodeClock(
+  episode: Period,
+  logTimes: Period | undefined,
+): (at: number) => string {
   const isOneDay = logTimes === undefined || utcDay(logTimes.since) === utcDay(logTimes.until);
   return (at) => {
     const hasDay = !isOneDay && (at === episode.since || utcDay(at) !== utcDay(episode.since));

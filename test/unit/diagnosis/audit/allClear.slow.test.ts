@@ -72,7 +72,7 @@ describe('a log without a cause', () => {
   it.each<[string, Habit[]]>([
     ['2 lists took over 30 s', [...atRest(120), lists(90_000)]],
     ['3 requests took over 1.0 s', [...atRest(120), gets((second) => (second % 40 ? 4 : 9000))]],
-    ['latency 800 ms', [gets(800)]],
+    ['typical get or write 800 ms', [gets(800)]],
     ['latency unknown', [{ ...lists(20), to: 120, every: 50 }]],
   ])('gets no all-clear, but says "%s"', async (text, habits) => {
     const { status, headline } = (await auditHabits(habits)).report;
@@ -137,7 +137,7 @@ describe('the health line of one caller', () => {
   it.each<[Partial<Habit>, RegExp]>([
     [{ more: { code: 403 } }, /denied with 401 or 403 \(100 %\)/],
     [{ more: { code: 500 } }, /failed \(100 %\)/],
-    [{ from: 150, ms: 5000 }, /latency 5/],
+    [{ from: 150, ms: 5000 }, /typical get or write 5/],
   ])("has that caller's trouble, and no other's: %j", async (other, trouble) => {
     expect(await troubleOf(other, 'magpie')).toMatch(trouble);
     expect(await troubleOf(other, 'wren')).toBe('');

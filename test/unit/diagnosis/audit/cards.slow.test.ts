@@ -82,7 +82,7 @@ describe('the cards of an audit', () => {
     const print = async (...flags: string[]) =>
       (await runCommand(['audit', recordedLog({ name: 'crowded-level' }), ...flags])).stdout;
     expect(victims[0]?.causedBy).toBe('report-builder');
-    expect(await print()).toContain('19 requests from other clients got 429');
+    expect(await print()).toContain('19 requests from checkout got 429');
     expect(await print()).not.toContain(victims[0]!.title);
     expect(await print('--verbose')).toContain(victims[0]!.title);
   });

@@ -358,7 +358,7 @@ describe('a stated error', () => {
     const { health } = await reportOn([...cluster(), timedOut]);
     expect(health[0]).toEqual({
       status: 'trouble',
-      text: 'latency 4.0 ms, but 7.0 s for some requests',
+      text: 'typical get or write 4.0 ms, but 7.0 s for some requests',
     });
   });
 

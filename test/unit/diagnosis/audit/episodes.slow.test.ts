@@ -68,7 +68,7 @@ describe('a rise that comes with slow answers', () => {
       { ...get, ...INCIDENT, every: 0.1, more: { code: 429 } },
     );
     expect(findings.map(({ kind }) => kind)).toEqual(['apiServer']);
-    expect(episodes).toMatchObject([{ effect: '1,000 got 429; latency 300 ms' }]);
+    expect(episodes).toMatchObject([{ effect: '1,000 got 429; slow requests averaged 300 ms' }]);
   });
 
   it('is not one that begins later, but the report shows it', async () => {

@@ -105,6 +105,13 @@ const findingsOn = async (habits: Habit[], how?: Auditing) =>
 const ofWren = async (habits: Habit[], how?: Auditing): Promise<AuditFinding> =>
   (await findingsOn(habits, how)).find(({ program }) => program === 'wren')!;
 
+it("says on the culprit's card that the shared priority level is that of today's FlowSchemas", async () => {
+  const [first] = await findingsOn([hog('mill'), wren()], cluster(MILLERS));
+  expect(first?.figures).toContain(
+    '100 requests from wren got 429 in the shared priority level narrow (as of today)',
+  );
+});
+
 const TWO_FACTS = [
   { program: 'wren', severity: 'error', basis: 'measured' },
   { program: 'hog', severity: 'warning' },

@@ -50,7 +50,9 @@ describe('one incident', () => {
     expect(episodes).toMatchObject([
       {
         kind: 'incident',
-        effect: expect.stringMatching(/^20 timed out; 30 got 429; latency 3/) as string,
+        effect: expect.stringMatching(
+          /^20 timed out; 30 got 429; slow requests averaged 3/,
+        ) as string,
       },
     ]);
   });
@@ -141,6 +143,34 @@ it('keeps the times of two incidents that have 40 calm seconds between them', as
   const report = await reportOn(...cluster(during(3000, INCIDENT, { from: 400, to: 430 })));
   expect(startsOf(report)).toEqual([[300, 400]]);
   expect(entryLines(report, false)[1]).toMatch(/^✕ 10:05:00 .*\w; also at 10:06:40$/);
+});
+
+it('gives the first and the last of many episodes, since the worst may be any of them', async () => {
+  const stretches = [100, 200, 300, 400].map((from) => ({ from, to: from + 20 }));
+  const report = await reportOn(...cluster(during(3000, ...stretches, { from: 500, to: 560 })));
+  expect(entryLines(report, false, 200)[1]).toMatch(
+    /^✕ 10:08:20 .*; worst of 5 episodes, first at 10:01:40, last at 10:08:20$/,
+  );
+});
+
+it.each([
+  [
+    'the worst',
+    { from: 300, to: 320 },
+    { from: 800, to: END },
+    /^✕ 10:13:20 +\d+ s\+ .*; also at 10:05:00$/,
+  ],
+  [
+    'another',
+    { from: 300, to: 700 },
+    { from: 885, to: END },
+    /^✕ 10:05:00 +\d+ min .*; also at 10:14:45, ongoing$/,
+  ],
+])('marks %s episode as ongoing if it is the last', async (_, first, last, line) => {
+  const report = await reportOn(
+    ...cluster((at) => Math.max(during(9000, first)(at), during(3000, last)(at))),
+  );
+  expect(entryLines(report, false, 200)[1]).toMatch(line);
 });
 
 describe('ordinary work', () => {

@@ -171,7 +171,7 @@ it('says that its count of writes leaves out those that failed', async () => {
     { ...writes, from: 30, to: 35, more: { code: 409 } },
   );
   expect(logCoverageText(report)).toContain(
-    '35 requests (5 refused), including 30 accepted write requests',
+    '35 requests (5 client errors such as 403 or 404), including 30 accepted write requests',
   );
 });
 
@@ -240,8 +240,8 @@ describe('the time of slow answers', () => {
     expect(findings[0]?.contrast?.suffering.count).toBe(60);
     expect(findings[0]?.figures[0]).toBe('slow answers took 4.0 s on average');
     expect(findings[0]?.summary).toContain('take 4.0 s, 400 times as long as usual');
-    expect(episodes[0]?.effect).toBe('latency 4.0 s');
-    expect(health[0]?.text).toBe('latency 10 ms, but 4.0 s for some requests');
+    expect(episodes[0]?.effect).toBe('slow requests averaged 4.0 s');
+    expect(health[0]?.text).toBe('typical get or write 10 ms, but 4.0 s for some requests');
   });
 
   it('leaves out slow requests for a resource that the card does not name', async () => {
@@ -257,7 +257,7 @@ describe('the time of slow answers', () => {
       },
     );
     expect(findings[0]?.summary).toContain('writes of secrets take 2.0 s, 130 times as long');
-    expect(episodes[0]?.effect).toBe('latency 2.0 s');
+    expect(episodes[0]?.effect).toBe('slow requests averaged 2.0 s');
     expect(health[0]?.text).toContain('but 2.0 s for some requests');
   });
 
@@ -275,7 +275,7 @@ describe('the time of slow answers', () => {
     );
     expect(health[0]).toEqual({
       status: 'trouble',
-      text: 'latency 180 ms, but some requests are slow',
+      text: 'typical get or write 180 ms, but some requests are slow',
     });
   });
 

@@ -179,7 +179,9 @@ it("says on a client's card when the harm began, if that was later than its load
   );
   expect(findings[0]?.when).toMatch(/^10:05:00–/);
   expect(episodes[0]?.since).toBe(START + 325_000);
-  expect(findings[0]?.figures).toContain('175 requests from other clients got 429 from 10:05:25');
+  expect(findings[0]?.figures).toContain(
+    '175 requests from wren got 429 in the shared priority level shared, starting at 10:05:25',
+  );
 });
 
 it('does not count lists of over a second as slow, when it says who suffered', async () => {
