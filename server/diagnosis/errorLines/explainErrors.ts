@@ -19,7 +19,7 @@ import {
   reasonOfLine,
   reasonOfStep,
 } from '#diagnosis/reasons/findReason';
-import type { Fault, StatedReason } from '#diagnosis/reasons/model';
+import type { Fault, FoundReason, StatedReason } from '#diagnosis/reasons/model';
 import { TURNED_AWAY, type Status } from '#diagnosis/reasons/statuses';
 import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
@@ -41,6 +41,7 @@ import {
 import { findApiUri, findRequest } from './namedRequest';
 import { readMeasurements, type Measurement } from './readMeasurements';
 import { summarizeWithTimes } from './summarizeWithTimes';
+import { withTerminatingNamespace } from './terminatingNamespace';
 
 /** An explained error. Its texts may have names, or a masked cause, from the user's input. */
 export interface ExplainedError {
@@ -117,7 +118,8 @@ export function explainPaste(text: string): ExplainedPaste {
   const first = entries.slice(0, MAX_MEASURED_ENTRIES);
   const all = first.map((entry) => entry.text);
   const allLines = entries.flatMap((entry) => entry.lines);
-  const reasons = withoutEtcdctlTimeout(findReasons(entries), allLines);
+  const stated = withoutEtcdctlTimeout(findReasons(entries), allLines);
+  const reasons = withTerminatingNamespace(stated, allLines);
   const measured = readMeasurements(first);
   const own = measured.filter(isOwnRequest);
   const errors = reasons.map(({ found, lines }) => {
@@ -229,12 +231,6 @@ function plainParagraphs({ measured, errors, status }: ExplainedPaste): ErrorAdv
   if (ordinaryCause) paragraphs.push({ summary: ordinaryCause, meaning: '', advice: '' });
   for (const { summary, advice } of errors) paragraphs.push({ summary, meaning: '', advice });
   return [...paragraphs, { summary: '', meaning: end, advice: '' }];
-}
-
-/** A reason, and the entries that state it. */
-interface FoundReason {
-  readonly found: StatedReason;
-  readonly lines: string[];
 }
 
 /** Drops the timeout with which etcdctl ends after a failed connection. It would suggest a slow server. */

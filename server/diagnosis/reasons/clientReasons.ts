@@ -86,7 +86,7 @@ export const CLIENT_REASONS: readonly Reason[] = [
     title: (_, { it } = IT) => `${it} creates objects in a namespace that is being deleted`,
     meaning: 'Such a namespace takes no new objects.',
     advice:
-      'Make the client skip that namespace. If it stays, its conditions say what it waits for.',
+      'Make the client skip that namespace. If it stays, "etcd-list get /registry/ -n NAMESPACE" shows why.',
   },
   {
     id: 'write-forbidden',

@@ -9,6 +9,16 @@ const NETWORK_ERROR =
 /** What many lines of 410 may mean. They do not show whether one client got them all. */
 export const IF_410_IS_RETRIED = "If these are one client's retries, it misses all changes.";
 
+export const NAMESPACE_HAS_CONTENT: Reason = {
+  id: 'namespace-has-content',
+  fault: 'unknown',
+  // YAML may wrap the message at any space, so only its last word shows that no second name follows.
+  line: /Some resources are remaining: (?:[\w.-]{1,317} has \d{1,9} resource instances,|([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d{1,9} resource \w)|items still remain in namespace: \S+ for gvr: \S+, Resource=([\w-]{1,63})/,
+  title: (name) => `a namespace that is being deleted still has ${name || 'objects'}`,
+  meaning: 'It stays Terminating until all its objects are gone.',
+  advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and names their finalizers.',
+};
+
 export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'revision-too-old',
@@ -284,15 +294,7 @@ export const LIST_REASONS: readonly Reason[] = [
     meaning: 'Clients miss its resources, and a namespace cannot finish its deletion meanwhile.',
     advice: '"kubectl get apiservices" shows whether it is available, and who serves it.',
   },
-  {
-    id: 'namespace-has-content',
-    fault: 'unknown',
-    // YAML may wrap the message at any space, so only its last word shows that no second name follows.
-    line: /Some resources are remaining: (?:[\w.-]{1,317} has \d{1,9} resource instances,|([\w-]{1,63}(?:\.[\w-]{1,63}){0,20})\.? has \d{1,9} resource \w)/,
-    title: (name) => `a namespace that is being deleted still has ${name || 'objects'}`,
-    meaning: 'It stays Terminating until all its objects are gone.',
-    advice: '"etcd-list get /registry/ -n NAMESPACE" lists them, and names their finalizers.',
-  },
+  NAMESPACE_HAS_CONTENT,
   {
     id: 'namespace-has-finalizers',
     fault: 'unknown',

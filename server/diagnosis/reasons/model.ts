@@ -110,6 +110,12 @@ export interface StatedReason {
   readonly storedKeys?: readonly string[] | undefined;
 }
 
+/** A reason, and the entries of a text that state it. */
+export interface FoundReason {
+  readonly found: StatedReason;
+  readonly lines: string[];
+}
+
 /** How a title refers to the client. By default it says "it", because a report names the client first. */
 export interface ClientWords {
   readonly it: string;
