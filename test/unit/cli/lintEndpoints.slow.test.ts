@@ -54,6 +54,20 @@ const places = async (files: Files): Promise<string[]> =>
   (await warnings(files)).map((each) => each.split(' ')[0] ?? '');
 
 describe('in a plain file', () => {
+  it('checks to the end if 1,500 namespaces have the same names', async () => {
+    const documents = Array.from({ length: 1_500 }, (_, i) => {
+      const name = `db, namespace: n${i}`;
+      const isLast = i === 1_499;
+      return [
+        object('Pod', `${name}, labels: {app: store}`, ''),
+        service(`selector: {app: ${isLast ? 'stroe' : 'store'}}`, name),
+        endpoints(name, isLast ? undefined : '[]'),
+      ].join('');
+    });
+    const { findings } = await lint({ 'a/all.yaml': documents.join('') });
+    expect(findings.map(({ code }) => code).toSorted()).toEqual([CODE, 'selects-no-pod']);
+  });
+
   it('marks the selector of the Service whose Endpoints have addresses', async () => {
     const other = service('selector: {app: web}', 'web');
     expect(await warnings(SELECTING + endpoints() + other)).toEqual([

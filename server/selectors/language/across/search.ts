@@ -242,10 +242,15 @@ export class Search {
     };
   }
 
-  /** Objects of a role whose name has the same stem, up to a distance. */
-  *named(role: string, name: string | undefined, reach: number): Generator<IndexedObject, void> {
+  /** Objects of a role whose name has the same stem, up to a distance. `among` holds all that the caller wants. */
+  *named(
+    role: string,
+    name: string | undefined,
+    reach: number,
+    ...among: Superset[]
+  ): Generator<IndexedObject, void> {
     const named = this.index.get(role, 'named', nameStem(name ?? ''));
-    for (const entry of this.scan([[named], this.within(role, reach)])) {
+    for (const entry of this.scan([[named], this.within(role, reach), ...among])) {
       if (named.has(entry) && this.distance(entry) <= reach) yield entry;
     }
   }

@@ -33,7 +33,10 @@ export function checkEndpoints(
     object.namespace === namespace &&
     !object.isNamespaceTemplated &&
     !object.isConditional;
-  return take(search.named('other', name, reach), 1, isErased).map((endpoints) => ({
+
+  // A dump may have this name in thousands of namespaces.
+  const inNamespace = [search.index.get('other', 'in', namespace ?? '')];
+  return take(search.named('other', name, reach, inNamespace), 1, isErased).map((endpoints) => ({
     ...diagnostic('selector-with-endpoints', endpointsText(endpoints, service.path), anchor),
     related: [relatedTo(endpoints, 'Addresses')],
     // If a patch may change either object, its build decides.
