@@ -24,6 +24,7 @@ import {
   type ObjectSummary,
   type ObjectSelection,
 } from '../../manifest/summaries/summary';
+import { alsoMissingPortText } from './missesPort';
 
 /** Matching copies in other environments that are passed over. */
 const MAX_COPIES = 100;
@@ -321,9 +322,11 @@ function report(
 
   const { kind, code } = TARGETS[selection.target];
   const hint = monitorHint(search, owner.object, selection, entry);
+  const isClearlyMeant = miss.likeness <= Likeness.spelling;
+  const port = isClearlyMeant ? alsoMissingPortText(search, owner, selection, miss) : '';
   const effect = describeEffect(search, owner, selection, entry);
   const subject = selection.purpose === 'peer' ? 'peer' : owner.object.kind;
-  const message = `This ${subject} selects no ${kind}: ${describeEntry(entry, owner.path)} ${difference(miss)}.${hint}${effect ? ` ${effect}` : ''}`;
+  const message = `This ${subject} selects no ${kind}: ${describeEntry(entry, owner.path)} ${difference(miss)}.${hint}${port}${effect ? ` ${effect}` : ''}`;
   const { anchor } = selection;
   return { ...diagnostic(code, message, wrong ?? anchor, fixes), anchor, related };
 }

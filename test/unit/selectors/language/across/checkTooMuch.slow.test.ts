@@ -283,6 +283,55 @@ describe('a ServiceMonitor whose port is on no selected Service', () => {
   });
 });
 
+describe('a ServiceMonitor with a wrong label and a wrong port', () => {
+  const TYPO = 'app: crat';
+  const BOTH = monitor('port: metrics', '', TYPO);
+  const named = (name: string, labels: string, port: string): string =>
+    object('v1', 'Service', `${name}, labels: {${labels}}`, `selector: {${APP}}, ports: [${port}]`);
+  const STATS = '{name: metrics, port: 81}';
+
+  it.each([
+    ['a misspelled value', SERVED + BOTH],
+    ['a misspelled key', SERVED + monitor('port: metrics', '', 'apps: cart')],
+    ['another value', SERVED + monitor('port: metrics', '', 'app: basket')],
+    ['a label too many', SERVED + monitor('port: metrics', '', `${APP}, tier: front`)],
+    ['a typo, and another name', service('till') + CART + BOTH],
+    ['the port only on a stranger', SERVED + named('stats', 'app: stats', STATS) + BOTH],
+    ['a right port too', SERVED + monitor('port: web}, {port: metrics', '', TYPO)],
+  ])('gets both in one warning if it has %s', (_, files) => {
+    expect(codes(files)).toEqual(['selects-no-service']);
+    expect(message(files)).toMatch(/\. That Service also has no port named metrics: it has web\.$/);
+  });
+
+  it('names each missing port once', () => {
+    const ends = 'port: metrics}, {port: admin}, {port: metrics';
+    expect(message(named('cart', APP, '{port: 80}') + CART + monitor(ends, '', TYPO))).toContain(
+      'no port named metrics or admin: it has no named port.',
+    );
+  });
+
+  it.each<[string, Files]>([
+    ['the port is right', SERVED + monitor('port: web', '', TYPO)],
+    ['it names a targetPort', SERVED + monitor('targetPort: http', '', TYPO)],
+    ['a Service with the same labels has the port', SERVED + named('till', APP, STATS) + BOTH],
+    [
+      "a template fills in a port's name",
+      named('cart', APP, '{name: "{{ .name }}"}') + CART + BOTH,
+    ],
+    [
+      'an operator may add a Service',
+      SERVED + object('db.example/v1', 'Database', 'books', '') + BOTH,
+    ],
+    [
+      'the Service only shares a label',
+      service('till') + CART + monitor('port: metrics', '', `${APP}, tier: front`),
+    ],
+  ])('gets a warning only about the label if %s', (_, files) => {
+    expect(message(files)).toMatch(/^This ServiceMonitor selects no Service: /);
+    expect(message(files)).not.toContain('port');
+  });
+});
+
 describe('a ServiceMonitor with two Services', () => {
   const TWINS = SERVED + service('peers', 'port: 8080, targetPort: http', 'clusterIP: None');
   const relabeled = (rule: string): string => monitor(`port: web, relabelings: [{${rule} }]`);
