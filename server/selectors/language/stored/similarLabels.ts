@@ -174,11 +174,19 @@ function split(key: string): readonly [prefix: string, name: string] {
 /** `isSlip` allows no more edits. */
 const MAX_SLIP_EDITS = 2;
 
-/** The texts of which a word looks like a typo. */
+/** For completion, the texts of which a word looks like a typo. A warning needs more evidence than two swapped letters. */
 export function slipsOf(word: string, texts: readonly string[]): string[] {
   const letters = new LetterCounts(word.toLowerCase());
   const mayBeNear = (text: string): boolean => letters.least(text.toLowerCase()) <= MAX_SLIP_EDITS;
-  return texts.filter((text) => mayBeNear(text) && isSlip(word, text));
+  return texts.filter((text) => mayBeNear(text) && (isSlip(word, text) || isSwap(word, text)));
+}
+
+/** Whether two texts differ only in the order of two neighboring letters, as `wbe` and `web` do. */
+function isSwap(a: string, b: string): boolean {
+  const at = a.split('').findIndex((letter, i) => letter !== b[i]);
+  const [first, second] = [a.charAt(at), a.charAt(at + 1)];
+  const swapped = a.slice(0, at) + second + first + a.slice(at + 2);
+  return /^[a-z]{2}$/i.test(first + second) && swapped === b;
 }
 
 function similarTexts(word: string, texts: readonly string[]): string[] {

@@ -813,6 +813,21 @@ describe("another selector's label", () => {
     expect((await offered(typed, labels))[0]).toBe(expected);
   });
 
+  it.each([
+    ['web', 'wbe', ['web']],
+    ['db', 'bd', ['db']],
+    ['web', 'wet', ['wet', 'web']],
+    ['web', 'wbes', ['wbes', 'web']],
+    ['w12', 'w21', ['w21', 'w12']],
+  ])('is a typo of the short %s only if %s swaps two letters', async (real, asked, expected) => {
+    const files = {
+      'app/a.yaml': workload('a', `app: ${real}`),
+      'app/budget.yaml': asking(`app: ${asked}`),
+    };
+    const { labels } = await completeAt(inShop(`app: ${real[0]}`), { files });
+    expect(labels.filter((each) => each !== 'shop')).toEqual(expected);
+  });
+
   it("is compared with the cluster's labels too", async () => {
     const stored = storedIn(indexOf([{ labels: { app: 'storefront', engine: 'pg' } }]));
     const files = { 'app/a.yaml': asking('app: storefrnt'), 'app/b.yaml': asking('engnie: pg') };
