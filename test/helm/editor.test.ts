@@ -334,9 +334,13 @@ spec:
         [PODS]: deployment({ labels }),
         [SERVICE]: service(`${LABELS}\n        tier: hot`),
         'templates/other.yaml': service('tier: cold', '-cold'),
+        'values.yaml': 'a:\n  tier: cold\nb:\n  tier: unused\n',
       }),
     );
-    for (const name of [PODS, SERVICE, 'templates/_helpers.tpl']) await code.open(name);
+    for (const name of [PODS, SERVICE, 'templates/_helpers.tpl', 'values.yaml']) {
+      await code.open(name);
+    }
+
     await code.hover().toMatch(/Selects Deployment/);
     const references = async (name: string, line: number, character = 10): Promise<string[]> => {
       const position = { line: line - 1, character };
@@ -351,6 +355,8 @@ spec:
     expect(await references(PODS, 4)).toEqual([]);
     expect(await references('templates/_helpers.tpl', 3, 1)).toEqual(ofHelper);
     expect(await references(SERVICE, 8)).toEqual(['deployment.yaml:11', 'service.yaml:8']);
+    expect(await references('values.yaml', 2, 3)).toEqual(['other.yaml:7']);
+    expect(await references('values.yaml', 4, 3)).toEqual([]);
     const hover = await code.ask('hover', PODS, { position: { line: 12, character: 10 } });
     expect(JSON.stringify(hover)).toContain('Selected with this label by Service release');
   });
@@ -507,8 +513,8 @@ spec:
       'templates/front.yaml': front,
       'templates/of-lib.yaml': service(LABELS.replace('oven', 'lib'), '-lib'),
       'charts/cache/templates/back.yaml': service(LABELS, '-back'),
-      'values.yaml': '\n\napp: a\n',
-      'charts/cache/values.yaml': '\n\napp: a\n',
+      'values.yaml': '\n\napp: ""\n',
+      'charts/cache/values.yaml': '\n\napp: ""\n',
     };
     const code = await start(ovenWith(files));
     const users = async (name: string) => {

@@ -1,6 +1,7 @@
 /** Remarks on what a chart leaves to its user: dependencies, links and values. */
 import { join } from 'node:path';
 import { nextLineStart } from '#common/sourceText/lines';
+import { UNPACKED } from '#selectors/language/across/places';
 import { diagnostic, isError, severityOf } from '#selectors/language/diagnostics';
 import { shownMessage } from '#selectors/language/firstSentence';
 import { withoutIgnored } from '#selectors/language/ignoreComments';
@@ -8,7 +9,7 @@ import { ruleOf } from '#selectors/language/rules';
 import type { RenderedTemplate } from './checkRender';
 import { lineOf, linkTo } from './origins';
 import { UNRENDERED, type CheckedTemplate, type Finding } from './model';
-import { UNPACKED, type ChartFiles } from './readChart';
+import type { ChartFiles } from './readChart';
 import { isPartial, type Template } from './template';
 
 const TOP = { start: 0, end: 0 };
@@ -49,7 +50,13 @@ export function outlastsFail({ code }: Finding, { output, analysis }: RenderedTe
 
 export function despiteFail(found: Finding, { text }: Template): Finding {
   const message = `${shownMessage(found, text).replace(/\.$/, '')}. The chart calls fail with these values: set values that it accepts to confirm this.`;
-  return { ...found, code: 'probably-invalid', advice: 'Probably invalid.', message };
+  return {
+    ...found,
+    code: 'probably-invalid',
+    doubtedCode: found.code,
+    advice: 'Probably invalid.',
+    message,
+  };
 }
 
 /** The results for Chart.yaml and the ignored templates of the chart in `folder`, by absolute path. */

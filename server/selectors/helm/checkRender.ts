@@ -11,6 +11,7 @@ import { ruleOf } from '#selectors/language/rules';
 import { narrowestAt } from '#selectors/language/manifest/fields/selectorInfo';
 import {
   isTarget,
+  wantedValues,
   type FileSummary,
   type ObjectSummary,
   type Target,
@@ -110,7 +111,9 @@ export class RenderChecker {
         const selected = isCompared ? entries.map(placeOfEntry) : undefined;
         const span = blockOf(output.template.text, anchor);
         const keys = selector.requirements.map(({ key }) => key);
-        return { anchor, span, labels, keys, owner: owner && titleOf(owner), selected, switches };
+        const values = new Map(selector.requirements.map((it) => [it.key, wantedValues(it)]));
+        const title = owner && titleOf(owner);
+        return { anchor, span, labels, keys, values, owner: title, selected, switches };
       });
 
     // The template's note covers what could not be read, but not where the comparisons stopped.

@@ -13,6 +13,7 @@ import { parseHelmIgnore, type IsIgnored } from './helmIgnore';
 import { CHART_LIMITS, ChartError, type ChartRequest } from './model';
 import { parseValues, valueAt } from './switches';
 import { TEMPLATE } from './template';
+import { UNPACKED } from '#selectors/language/across/places';
 import { normalizeLineBreaks } from '#selectors/language/yaml/templates';
 import { decodeText } from '#common/files/decodedText';
 
@@ -26,9 +27,6 @@ const LIBRARY = /^type:\s*["']?library\b/m;
 
 /** Also that of a subchart. Helm skips those that start with `_` or a dot. */
 const PACKED = /^(?:charts\/[^/]+\/)*charts\/[^/_.][^/]*\.tgz$/;
-
-/** Follows the name of a package in that of its folder. */
-export const UNPACKED = '-unpacked';
 
 /** The chart, or one use of a subchart. The three prefixes are empty for the chart itself. */
 export interface Part {

@@ -9,9 +9,10 @@ import { tokenAdvice, VARIABLE } from './query/repairToken';
 /** The message as it is shown. `document` is the text that the span belongs to. */
 export function shownMessage(shown: Diagnostic, document: string): string {
   const sentence = shown.advice ?? firstSentence(shown, document);
-  const caveat = shown.doubtedCode && 'Invalid, unless Kustomize repairs it: check the build.';
   const cluster = shown.cluster && `Cluster: ${shown.cluster}.`;
-  return withoutWebTokens([caveat, sentence, shown.message, cluster].filter(Boolean).join(' '));
+  return withoutWebTokens(
+    [shown.caveat, sentence, shown.message, cluster].filter(Boolean).join(' '),
+  );
 }
 
 const MAX_COVERED = 4096;

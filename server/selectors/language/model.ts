@@ -19,7 +19,7 @@ export interface SelectorTarget {
   readonly namespaces?: readonly string[];
   /** Absent for the cluster that is open. */
   readonly cluster?: NamedCluster;
-  /** A script's command may read any cluster or namespace, as with `-n $1`, so no count applies. */
+  /** A script's command reads objects that we cannot name, as with `-n $1`, so no count applies. */
   readonly isScopeUnknown?: true;
 }
 

@@ -22,6 +22,9 @@ interface WrittenKey extends Span {
 /** Templates are no YAML, so keys are found by their colons. An action is matched only to skip it. */
 const KEY_OR_ACTION = /\{\{.*?\}\}|(?<![\w./-])([\w./-]+)["']?:(?=\s)/g;
 
+/** What follows a key whose value is one word, and no template, alias or block. */
+const PLAIN_VALUE = /^["']?:[ \t]+(["']?)(?<value>[\w.-]+)\1(?=[ \t]*(?:[,}\r\n]|$)|[ \t]+#)/;
+
 /** The selectors that use a template's label, or the labels of a helper that it calls there. */
 export function usersOfRenderedLabel(
   charts: OpenCharts | undefined,
@@ -78,7 +81,17 @@ function usersOfSharedLabel(
   text: string,
   offset: number,
 ): RelatedPlace[] {
-  const key = keyAt(text, offset)?.name;
+  const key = keyAt(text, offset);
+  if (key === undefined) return [];
+
+  // A helper may print another value than the one at the cursor.
+  const value = isTemplate(file) ? undefined : PLAIN_VALUE.exec(text.slice(key.end))?.groups?.value;
+  const asksForLabel = ({ keys, values }: RenderedSelector): boolean => {
+    const wanted = values.get(key.name) ?? [];
+    const wantsOther = value !== undefined && wanted.length > 0 && !wanted.includes(value);
+    return keys.includes(key.name) && !wantsOther;
+  };
+
   const helper = helperAt(text, offset);
   const readsFile = readersOf(file, text, templates);
   const printsLabel = (path: string, partOf: (text: string) => Span): boolean => {
@@ -91,9 +104,11 @@ function usersOfSharedLabel(
 
   const hasLabel = ({ path, start }: RelatedPlace): boolean =>
     printsLabel(path, (written) => blockAt(written, start));
-  return usersOf(templates, ({ keys, span, selected = [] }, path) => {
-    const hasKey = keys.some((each) => each === key);
-    return hasKey && (printsLabel(path, () => span) || selected.some(hasLabel)) ? key : undefined;
+  return usersOf(templates, (selector, path) => {
+    if (!asksForLabel(selector)) return undefined;
+
+    const { span, selected = [] } = selector;
+    return printsLabel(path, () => span) || selected.some(hasLabel) ? key.name : undefined;
   });
 }
 

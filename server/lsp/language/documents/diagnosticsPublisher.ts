@@ -9,6 +9,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '#common/files/localPath';
 import { withComments } from '#selectors/checks/checkFile';
 import { projectProblems } from '#selectors/checks/project/projectFile';
+import { onDisk } from '#selectors/language/across/places';
 import {
   diagnostic,
   type Diagnostic,
@@ -216,7 +217,7 @@ function diagnosticOf(
     source: SOURCE,
     message: editorMessage(found, document),
     ...(found.related && {
-      relatedInformation: found.related.map((place) => ({
+      relatedInformation: found.related.map(onDisk).map((place) => ({
         location: locationOf(place, document.uri, { cluster: found.cluster ?? '', source }),
         message: place.message,
       })),

@@ -6,6 +6,7 @@ import type { Span } from '#common/sourceText/span';
 import { cellText, truncate } from '#common/text/escape';
 import { duration, timeText } from '#common/text/time';
 import {
+  hasCount,
   isPlainSelector,
   selectorLensTitle,
   requirementInlayHint,
@@ -73,7 +74,7 @@ export async function hoverSelector(
   // The selector of a query or a command is about the cluster alone.
   const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
   const { index, objects } = agreeingReads(selector, { index: sample, ageMs }, connection);
-  const counted = index && ageText('Counted', ageMs);
+  const counted = index && hasCount(selector, index) && ageText('Counted', ageMs);
   const read = resource === undefined ? undefined : stored.state(resource, namespace);
   const gap = index ? undefined : secretsGap(selector, stored);
   const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap;

@@ -52,14 +52,35 @@ export function storedName(object: DocumentObject): StoredName | undefined {
 /** The file that holds the object. The index of a build has all objects under one path. */
 export const fileOf = ({ path, object }: IndexedObject): string => object.writtenIn ?? path;
 
+/** Follows the name of a packed subchart in that of its folder, which exists only in our copy of the chart. */
+export const UNPACKED = '-unpacked';
+
+const INTO_ARCHIVE = new RegExp(String.raw`(?<=\.tgz)${UNPACKED}[\\/]`);
+
+/** Words a place in a file, such as `web.yaml:12`, or `templates/web.yaml:12 in charts/db.tgz`. */
+export function describeFile(path: string, line?: number): string {
+  const place = line === undefined ? path : `${path}:${line}`;
+  return place.split(INTO_ARCHIVE).toReversed().join(' in ');
+}
+
+/** A place that a link can lead to. One inside a packed subchart becomes its archive. */
+export function onDisk(place: RelatedPlace): RelatedPlace {
+  const [path = '', ...inside] = place.path.split(INTO_ARCHIVE);
+  if (inside.length === 0) return place;
+
+  const top = { line: 1, column: 1 };
+  const message = `${place.message} (${inside.join('/')}:${place.start.line})`;
+  return { path, start: top, end: top, message };
+}
+
 /** Names an object and its place as seen from the file at `from`, such as `Deployment web (../base/web.yaml:12)`. */
 export function describeEntry(entry: IndexedObject, from: string): string {
   if (storedName(entry.object)) return titleOf(entry.object);
 
   const { line } = entry.object.position;
   const path = fileOf(entry);
-  const file = path === from ? 'line ' : `${relative(dirname(from), path)}:`;
-  return `${titleInMessage(entry.object)} (${file}${line})`;
+  const place = path === from ? `line ${line}` : describeFile(relative(dirname(from), path), line);
+  return `${titleInMessage(entry.object)} (${place})`;
 }
 
 /** Lists objects, as in `Job a (line 3) and Job b (line 9)`. `isCut` says that the search stopped at its limit. */

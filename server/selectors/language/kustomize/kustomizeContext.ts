@@ -99,7 +99,11 @@ export function withoutFilledIn<T extends Analysis>(
     // The base of a patch may have the labels that the patch lacks.
     const own = faults.filter(({ mismatch: it }) => !isPatch || !it || it.label !== undefined);
     const repair = Math.min(...own.map((fault) => findRepair(fault, path, overlays, read)));
-    if (repair === Reach.maybe) return [{ ...found, code: 'probably-invalid', doubtedCode: code }];
+    if (repair === Reach.maybe) {
+      const caveat = 'Invalid, unless Kustomize repairs it: check the build.';
+      return [{ ...found, code: 'probably-invalid', doubtedCode: code, caveat }];
+    }
+
     return repair === Reach.none ? [found] : [];
   });
   const isChanged =

@@ -26,7 +26,12 @@ export function inCommandScope(
   if (elsewhere && (context === undefined || hasUnknown(context))) return unknown;
 
   const inCluster = { ...target, ...(context && { cluster: { context } }) };
-  if (isClusterScoped(target, call)) return inCluster;
+  if (findResource(target.resource ?? '')?.resource.namespaced === false) return inCluster;
+
+  // `drain` applies its `--pod-selector` only to the Pods of the Nodes that it drains.
+  if (flags.uses.some(({ flag }) => flag.name === 'pod-selector')) {
+    return { ...inCluster, isScopeUnknown: true };
+  }
 
   const all = flags.uses.findLast(({ flag }) => flag.name === 'all-namespaces');
   const isAll = all ? goParseBool(all.value?.text ?? 'true') : { value: false };
@@ -39,9 +44,4 @@ export function inCommandScope(
   return hasUnknown(namespace)
     ? { ...inCluster, isScopeUnknown: true }
     : { ...inCluster, namespace };
-}
-
-/** `drain` has no namespace, although its `--pod-selector` selects Pods. */
-function isClusterScoped({ resource = '' }: SelectorTarget, { verb }: KubectlCall): boolean {
-  return verb === 'drain' || findResource(resource)?.resource.namespaced === false;
 }

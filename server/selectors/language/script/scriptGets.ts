@@ -55,7 +55,6 @@ interface Mention {
 /** A command that runs kubectl, with the variables that the script sets. */
 export interface KubectlCall {
   readonly span: Span;
-  readonly verb: string | undefined;
   readonly flags: ParsedFlags;
   readonly elsewhere: Elsewhere | undefined;
 }
@@ -119,7 +118,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
     // A letter such as `-f` takes a value only with some verbs.
     const ownFlags = parseFlags(kubectl < 0 ? [] : own, flagsOfVerb(verbText ?? ''));
     const elsewhere = findElsewhere(before, ownFlags.uses, switched);
-    if (kubectl >= 0) calls.push({ span, verb: verbText, flags: ownFlags, elsewhere });
+    if (kubectl >= 0) calls.push({ span, flags: ownFlags, elsewhere });
 
     const place = {
       line: lineOf(span.start),

@@ -11,6 +11,7 @@ import {
   type LabelRequirement,
 } from '#engine/kube/selectors/index';
 import { MAX_SELECTED } from '../across/checkAcross';
+import { describeFile } from '../across/places';
 import type { RelatedPlace } from '../diagnostics';
 import { EMPTY_SPREAD } from '../manifest/checks/checkSpread';
 import type { EmptyMeaning, SelectorInfo, SelectorRequirement } from '../model';
@@ -105,6 +106,7 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
   const hasNoObjects = count !== undefined && index?.coverage.total === 0;
   const shown = selector.requirements.slice(0, MAX_SHOWN);
   const hidden = selector.requirements.length - shown.length;
+  const isEstimate = index !== undefined && !index.isExact && hasCount(selector, index);
   return [
     `Selects ${escapeMarkdown(selected)}${hasNoObjects ? '. It would select' : ''} by:`,
     '',
@@ -117,8 +119,15 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
     ...(hidden > 0 ? [`- and ${thousands(hidden)} more`] : []),
     ...(selector.isComplete ? [] : ['', LEFT_OUT]),
     ...(selector.countsOnly && count !== undefined ? ['', COUNTED_ALONE[selector.countsOnly]] : []),
-    ...(index === undefined || index.isExact ? [] : ['', escapeMarkdown(coverageText(index))]),
+    ...(isEstimate ? ['', escapeMarkdown(coverageText(index))] : []),
   ].join('\n');
+}
+
+/** Whether the selector's hover has a count, of the whole selector or of one requirement. */
+export function hasCount(selector: SelectorInfo, index: LabelIndex): boolean {
+  return selector.requirements.some(
+    (each) => countRequirement(each, selector, index) !== undefined,
+  );
 }
 
 /** Objects that one line names. */
@@ -132,7 +141,8 @@ export function placesText(
 ): string {
   const names = places.slice(0, MAX_NAMED).map(({ message, path, start }) => {
     const file = relative(folders.find((each) => isBelow(each, path)) ?? dirname(from), path);
-    return escapeMarkdown(`${message} (${path === from ? 'line ' : `${file}:`}${start.line})`);
+    const place = path === from ? `line ${start.line}` : describeFile(file, start.line);
+    return escapeMarkdown(`${message} (${place})`);
   });
   const more = places.length - names.length;
   const count = places.length < MAX_SELECTED ? more : 'many';

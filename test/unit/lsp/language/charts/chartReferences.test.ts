@@ -30,20 +30,21 @@ const chart = tempFolder(FILES);
 const start = { line: 1, column: 1 };
 const DEPLOYMENT = { path: join(chart, PODS), start, end: start, message: 'Deployment oven' };
 
-function rendered(name: string, keys?: string[], selected = [DEPLOYMENT]) {
+function rendered(name: string, asked?: Record<string, string[]>, selected = [DEPLOYMENT]) {
   const text = FILES[name]!;
   const anchor = { start: 0, end: 'selector'.length };
   const span = { start: 0, end: text.length };
   const selector = { anchor, span, selected, labels: '', owner: undefined, switches: '' };
-  const selectors = keys ? [{ ...selector, keys }] : [];
+  const values = new Map(Object.entries(asked ?? {}));
+  const selectors = asked ? [{ ...selector, keys: [...values.keys()], values }] : [];
   const template: CheckedTemplate = { ...UNRENDERED, text, diagnostics: [], selectors };
   return [join(chart, name), template] as const;
 }
 
 const templates = new Map([
   rendered(PODS),
-  rendered(SERVICE, ['app', 'tier']),
-  rendered(COLD, ['tier'], []),
+  rendered(SERVICE, { app: ['oven-web'], tier: ['hot'], zone: [] }),
+  rendered(COLD, { tier: ['cold', 'cool'] }, []),
 ]);
 
 const helperCalls = findHelperCalls([parseTemplate(HELPERS, FILES[HELPERS]!)]);
@@ -69,10 +70,26 @@ it.each([
   ['the key above the labels', PODS, 1, []],
   ['a field that is no label', PODS, 5, []],
   ["a helper's definition", HELPERS, 2, ['service.yaml:1']],
-  ['a file of values', 'values.yaml', 2, ['service.yaml:3', 'cold.yaml:2']],
+  ['a file of values', 'values.yaml', 2, ['service.yaml:3']],
   ['a selector', SERVICE, 3, ['pods.yaml:1', 'service.yaml:3']],
 ])('finds the users from %s', (_, name, line, expected) => {
   expect(references(name, line)).toEqual(expected);
+});
+
+it.each([
+  ['tier: cool', ['cold.yaml:2']],
+  ['"tier": "cold" # why', ['cold.yaml:2']],
+  ["tier: 'hot'\r", ['service.yaml:3']],
+  ['{tier: hot, a: b}', ['service.yaml:3']],
+  ['tier: unused', []],
+  ['zone: any', ['service.yaml:1']],
+  ['tier: "{{ .Values.heat }}"', ['service.yaml:3', 'cold.yaml:2']],
+  ['tier: hot{{ .Values.heat }}', ['service.yaml:3', 'cold.yaml:2']],
+  ['tier: *heat', ['service.yaml:3', 'cold.yaml:2']],
+  ['tier: ""', ['service.yaml:3', 'cold.yaml:2']],
+  ['# no key', []],
+])('compares the value of %j in a file of values, if it is plain', (entry, expected) => {
+  expect(references('values.yaml', 2, `podLabels:\n  ${entry}\n`)).toEqual(expected);
 });
 
 it('finds none in a template that was edited after its render', () => {
@@ -100,7 +117,8 @@ describe("from a helper's label", () => {
     const path = join(chart, pods ? PODS : `charts/db.tgz-unpacked/${PODS}`);
     const selected = [{ ...DEPLOYMENT, path, start: podsStart }];
     const span = blockOf(text, anchor);
-    const selector = { anchor, span, selected, keys: [key], labels: '', owner: '', switches: '' };
+    const asked = { keys: [key], values: new Map(), labels: '' };
+    const selector = { anchor, span, selected, ...asked, owner: '', switches: '' };
     const plain = { ...UNRENDERED, diagnostics: [] };
     const result: CheckedChart = {
       helperCalls: findHelperCalls([parseTemplate(HELPERS, helpers)]),

@@ -3,6 +3,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { CodeLens, CompletionList, Hover } from 'vscode-languageserver/node';
 import { resolve } from 'node:path';
 import { openDocument } from '#selectors/language/openDocument';
+import { systemClock } from '#common/time/clock';
 import { object, startFakeCluster } from '#test/apiServer/fakeCluster';
 import { useServer, type Client } from '#test/processes/lspClient';
 import { inThisThread } from '../../../support/inThisThread';
@@ -29,7 +30,9 @@ it.each([
   ['kubectl get pods -n shop --all-namespaces=false -l a=b', SHOP],
   ['kubectl get pods --all-namespaces="$1" -l a=b', UNKNOWN],
   ['kubectl get nodes -l a=b', ALL],
-  ['kubectl drain node-1 --pod-selector a=b', ALL],
+  ['kubectl drain node-1 --pod-selector a=b', UNKNOWN],
+  ['oc adm drain node-1 --pod-selector a=b', UNKNOWN],
+  ['kubectl drain --pod-selector c=d -l a=b', ALL],
   ['kubectl logs -f -n shop -l a=b', SHOP],
   ['NS=shop\nkubectl get pods -n "$NS" -l a=b', SHOP],
   ['sh -c "kubectl get pods -n shop -l a=b"', SHOP],
@@ -154,6 +157,22 @@ it("counts in the context's namespace, and only for the open context", async () 
   expect(await offersOf(client, '')).toEqual([expect.stringContaining('2 Pods')]);
   expect(await offersOf(client, '--context eu -A')).toEqual([]);
   expect(await offersOf(client, '-n "$1"')).toEqual(['not counted']);
+});
+
+it('gives no age in a hover without a count', async () => {
+  const pod = object('v1 Pod', 'a', {}, { labels: { app: 'web' } });
+  vi.stubEnv('KUBECONFIG', (await startFakeCluster([pod])).kubeconfig);
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod' });
+  await expect.poll(() => hoverOf(client, '-A')).toContain('1 Pod in all namespaces');
+  const later = systemClock.monotonic() + 46_000;
+  const clock = vi.spyOn(systemClock, 'monotonic').mockReturnValue(later);
+  server.after(() => clock.mockRestore());
+
+  const hoverOver = async (flag: string): Promise<string> =>
+    JSON.stringify(await ask<Hover>(client, 'hover', `kubectl get pods -A ${flag}`));
+  expect(await hoverOver('--field-selector status.phase=Failed')).toMatch(/Failed\*\*"/);
+  expect(await hoverOver('--field-selector metadata.name=a')).toMatch(/1 Pod.*Counted \d+ s ago/);
 });
 
 it('names the selector of each count if a line has several', async () => {

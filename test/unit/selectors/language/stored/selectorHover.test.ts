@@ -1,3 +1,4 @@
+import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { applyEdits } from '#common/sourceText/mappedText';
 import { similarLabelFixes } from '#selectors/language/stored/similarLabels';
@@ -6,7 +7,9 @@ import {
   countMatches,
   requirementInlayHint,
   selectorHover,
+  placesText,
 } from '#selectors/language/stored/selectorHover';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import type { SelectorInfo } from '#selectors/language/model';
 import { indexOf, requirement, site, times } from './support';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
@@ -312,4 +315,14 @@ describe('a key or value that no object has', () => {
       { title: 'Did you mean app? (15 Pods)' },
     ]);
   });
+});
+
+it.each([
+  ['charts/queue.tgz-unpacked/a.yaml', `a.yaml:7 in ${join('charts/queue.tgz')}`],
+  ['a.tgz-unpacked/b.tgz-unpacked/c.yaml', 'c.yaml:7 in b.tgz in a.tgz'],
+  ['queue-unpacked/a.yaml', `${join('queue-unpacked/a.yaml')}:7`],
+])('names a packed subchart, and the path inside it: %s', (file, shown) => {
+  const start = { line: 7, column: 1 };
+  const place = { path: resolve(file), start, end: start, message: 'Pod a' };
+  expect(placesText([place], resolve('service.yaml'))).toBe(escapeMarkdown(`Pod a (${shown})`));
 });
