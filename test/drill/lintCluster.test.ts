@@ -130,7 +130,12 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
     await cluster.kubectl(['create', 'clusterrolebinding', ...binding]);
     await cluster.kubectl(['apply', '-f', '-'], yaml([namespace('shop'), ...SHOP]));
     await soon(async () => expect(await servicesWithPods()).toEqual(['db-rw', 'front']));
-    const ready = ['--for=condition=Available', 'deployment/till', '--timeout=300s'];
+    const ready = [
+      '--for=condition=Available',
+      'deployment/cart',
+      'deployment/till',
+      '--timeout=300s',
+    ];
     await cluster.kubectl(['wait', '-n', 'shop', ...ready]);
     return () => cluster.stop();
   });
@@ -204,6 +209,27 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
       // A snapshot may be of another cluster or time.
       expect([live.code, saved.code]).toEqual([args.length === 1 ? 1 : 0, 0]);
     }
+  });
+
+  it('remarks on a Service whose Pods stay Pending, but not in a snapshot', async () => {
+    const idle = idleWorkload('Deployment', 'stuck', { matchLabels: { app: 'a' } });
+    const stuck = { ...idle, spec: { ...(idle['spec'] as object), replicas: 2 } };
+    const front = service('stuck', { tier: 'web' }, { namespace: undefined });
+    await cluster.kubectl(['create', 'namespace', 'stuck']);
+    await cluster.kubectl(['apply', '-n', 'stuck', '-f', '-'], yaml([stuck, front]));
+    const messages = async () => (await lint('-n', 'stuck')).findings.map((it) => it.message);
+    await soon(async () => expect(await messages()).toEqual([expect.stringMatching(/0 of its 2/)]));
+
+    const live = await etcdList(cluster, ['lint', '--live', '-n', 'stuck']);
+    const [, listPods = ''] = /"kubectl (.*)"/.exec(live.stdout) ?? [];
+    await soon(async () =>
+      expect((await cluster.kubectl(listPods.split(' '))).match(/Pending/g)).toHaveLength(2),
+    );
+
+    const snapshot = join(cluster.dir, 'stuck.db');
+    await compactAndSave(cluster, 1, snapshot);
+    const saved = await runCommand(['lint', '--snapshot', snapshot, '-n', 'stuck']);
+    expect(saved.stderr).toContain('0 errors, 0 warnings. 2 of 2 selectors match');
   });
 
   it('names the Service that loses its Pods once the file is applied', async () => {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { below, deployment, LABELS, METADATA, service, WRONG, type Files } from './charts';
-import { describeHelm, lintHelm, ovenWith } from './support';
+import { describeHelm, lintHelm, ovenWith, packed } from './support';
 
 const WITH_POD_LABELS = {
   'templates/deployment.yaml': deployment({
@@ -71,6 +71,26 @@ describeHelm('a wrong label in podLabels', (helm) => {
   });
 });
 
+describeHelm('a near miss in a packed subchart', (helm) => {
+  it('is named by its archive, and the path inside it', async () => {
+    const archive = await packed({
+      'queue/Chart.yaml': 'apiVersion: v2\nname: queue\nversion: 0.1.0\n',
+      'queue/templates/pod.yaml':
+        'apiVersion: v1\nkind: Pod\nmetadata: {name: q, labels: {app: broker}}',
+    });
+    const root = ovenWith({
+      'charts/queue-0.1.0.tgz': archive,
+      'templates/front.yaml': service('app: brokre', '-front'),
+    });
+    const { findings, message } = await lintHelm(helm, [root]);
+    expect(message).toContain('Pod q (templates/pod.yaml:3 in ../charts/queue-0.1.0.tgz)');
+    expect(findings[0]?.related?.[0]).toMatchObject({
+      file: join(root, 'oven/charts/queue-0.1.0.tgz'),
+      message: 'Labels of Pod q (templates/pod.yaml:3)',
+    });
+  });
+});
+
 describeHelm('an invalid label in a chart whose fail we cannot satisfy', (helm) => {
   it.each([
     ['{{ .Chart.Name }}+{{ .Chart.Version }}', 'probably-invalid'],
@@ -83,5 +103,7 @@ describeHelm('an invalid label in a chart whose fail we cannot satisfy', (helm) 
       'templates/deployment.yaml': deployment({ labels: `${LABELS}\n        a: ${value}` }),
     });
     expect((await lintHelm(helm, [root])).findings).toMatchObject([{ code }]);
+    const ignoring = await lintHelm(helm, [root, '--ignore=label-value']);
+    expect(ignoring.findings.map((each) => each.code)).not.toContain('probably-invalid');
   });
 });

@@ -163,10 +163,26 @@ describeHelm('compared with plain Helm', (helm) => {
     expect(message).toContain('Found with a=true.');
   });
 
+  it('keeps the ignore comment of an error in a part that Helm does not render', async () => {
+    const ignored = budget('if false', 'app: a b # etcd-list-ignore label-value');
+    const { findings } = await lint({ 'templates/a.yaml': ignored });
+    expect(findings.map((each) => each.code)).toEqual(['not-checked']);
+  });
+
+  it('counts in its last line the selectors that Helm did not render', async () => {
+    const { stderr } = await lint({ 'templates/a.yaml': budget('if false', LABELS) });
+    expect(stderr).toMatch(
+      / match\. 1 more in a Helm chart was not checked; --verbose says why\n$/,
+    );
+  });
+
   it('gives a warning for an error in a part that Helm does not render', async () => {
     const { findings, code } = await lint({ 'templates/a.yaml': budget('if false', 'app: a b') });
     expect(findings.map((each) => each.code)).toEqual(['not-checked', 'probably-invalid']);
-    expect([findings[1]?.message, code]).toEqual([expect.stringContaining('did not render'), 0]);
+    expect([findings[1]?.message, code]).toEqual([
+      expect.stringMatching(/^Invalid as written, but Helm did not render/),
+      0,
+    ]);
   });
 
   it.each([

@@ -622,6 +622,27 @@ describe('"Check selectors in cluster"', () => {
     });
   });
 
+  it('remarks on a Service without a ready Pod, which gets no mark in its file', async () => {
+    const spec = { ...(orders().spec as object), replicas: 3 };
+    const waiting = { ...orders(), spec, status: { observedGeneration: 1 } };
+    const front = service('orders', { app: 'orders' });
+    const { client, open, hover, shows } = await editor([namespace('shop'), waiting, front]);
+    expect(await client.request('etcdList/checkCluster', all)).toMatchObject({
+      problems: [
+        {
+          level: 'information',
+          code: 'no-ready-pod',
+          message: expect.stringContaining('-n shop -l app=orders --context=prod"') as string,
+        },
+      ],
+      gaps: [],
+    });
+
+    await open('service.yaml', front);
+    await expect.poll(() => hover('service.yaml', 'app:')).toContain('Matches: ');
+    await shows('service.yaml');
+  });
+
   it('names each selector that matches nothing', async () => {
     const { client } = await editor([...SHOP, budget('later', { job: 'export' })]);
     const result = await client.request('etcdList/checkCluster', all);

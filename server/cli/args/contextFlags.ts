@@ -18,7 +18,7 @@ type ContextFlags = Readonly<Record<'context' | 'kubeconfig', TextFlag>>;
 
 export type SourceFlags = ConnectionFlags & Given<ContextFlags>;
 
-const CURRENT = '.';
+export const CURRENT = '.';
 
 export function contextFlags(
   help = 'Ask the API server of this context instead of etcd',

@@ -251,8 +251,12 @@ export const lintHelp: HelpText = {
   etcd-list lint deployment.yaml
   etcd-list lint manifests
 
-  # Render a Helm chart, and mark the lines of its templates
+  # Check a folder of Helm charts, or one chart with your values
+  etcd-list lint --helm charts
   etcd-list lint --helm ./chart --values prod.yaml
+
+  # Find out why a Service gets no traffic
+  etcd-list lint --context . -n shop
 
   # In a pull request: has a selector changed that the server refuses to update?
   etcd-list lint --helm --base origin/main .

@@ -40,7 +40,8 @@ export async function runLint(
   const failing = files.find(({ failsRun }) => failsRun);
 
   // An assistant cannot add --helm either.
-  const hidden = hiddenLines(files, plan.helm || isAssistant);
+  const canAddHelm = !plan.helm && !isAssistant;
+  const hidden = hiddenLines(files, canAddHelm);
   const lines = isAssistant ? hidden : [...gapLines(files), ...hidden];
 
   // With no errors and no --fail-on, nothing else would explain the exit code.
@@ -49,9 +50,12 @@ export async function runLint(
   }
 
   const lint = sameSourceCommand(['lint'], context);
-  if (report.cluster) lines.push(...uncheckedLines(report.cluster, lint), costText(report.cluster));
+  if (report.cluster) {
+    lines.push(...uncheckedLines(report.cluster, !isAssistant, lint), costText(report.cluster));
+  }
+
   if (report.base) lines.push(baseLine(report.base, given.verbose));
-  lines.push(lintSummary(report, plan.verbose));
+  lines.push(lintSummary(report, plan.verbose, canAddHelm));
   for (const line of lines) context.notes.line(line);
   if (report.cluster?.error) throw failure(report.cluster.error);
 

@@ -8,6 +8,7 @@ import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import type { IndexedObject, ObjectIndex } from '#selectors/language/across/objectIndex';
 import type { Source } from '#engine/sources/source';
+import { CURRENT } from '../args/contextFlags';
 import type { ClusterPlan } from '../args/lint';
 import { throttledStatus, type Context } from '../context';
 import { describeError } from '../errors/describeError';
@@ -112,7 +113,10 @@ function openReader(source: Source, { connection }: ClusterPlan, context: Contex
 
   // Files are applied to a running cluster, never to a snapshot.
   const isTarget = connection.snapshot === undefined;
-  return new ClusterReader(source, { cluster, isTarget, signal: context.signal, onProgress });
+  const { name, kubeconfig } = connection.context ?? {};
+  const kubectl = { context: name === CURRENT ? undefined : name, kubeconfig };
+  const { signal } = context;
+  return new ClusterReader(source, { cluster, isTarget, kubectl, signal, onProgress });
 }
 
 /** Asks before a large read. Throws `CliError` unless the user agrees. */

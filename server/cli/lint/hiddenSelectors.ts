@@ -2,7 +2,7 @@
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
 import { programWord } from '#common/shell/shellWord';
-import { chartToRender } from '#selectors/helm/find';
+import { chartToRender, isTemplate } from '#selectors/helm/find';
 import type { ObjectIndex } from '#selectors/language/across/objectIndex';
 import type { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import type { FileSummary } from '#selectors/language/manifest/summaries/summary';
@@ -20,25 +20,31 @@ export async function hiddenSelectors(
 
   // A Kustomize build may change any selector of the file, not only the templated ones.
   const selectors = buildFolders === undefined ? templated : selectorCount;
-  const chart = templated > 0 && path !== STDIN ? chartToRender(resolve(path)) : undefined;
+
+  // A template's plain selector may still be meant for another template's labels.
+  const mayBeInChart = path !== STDIN && (templated > 0 || isTemplate(resolve(path)));
+  const chart = mayBeInChart ? chartToRender(resolve(path)) : undefined;
   const shown = (file: string): string => (isAbsolute(path) ? file : localPath(file));
-  const commands: string[] = [];
-  const suggest = (...words: string[]): number =>
-    commands.push(`${words.map((word) => programWord(word)).join(' ')} | etcd-list lint -`);
-  if (chart !== undefined) {
+  let helmCommand: string | undefined;
+  if (chart !== undefined && templated > 0) {
     const { release, values = [] } = setups.chart(chart) ?? {};
+    const name = release?.name ? [release.name] : [];
     const flags = values.flatMap((file) => ['--values', shown(file)]);
     if (release?.namespace) flags.push('--namespace', release.namespace);
-    suggest('helm', 'template', ...(release?.name ? [release.name] : []), shown(chart), ...flags);
+    helmCommand = pipeToLint('helm', 'template', ...name, shown(chart), ...flags);
   }
 
+  const commands = helmCommand === undefined ? [] : [helmCommand];
   for (const folder of buildFolders ?? []) {
     const flags = (await kustomize.hasCharts(folder)) ? ['--enable-helm'] : [];
-    suggest('kubectl', 'kustomize', ...flags, shown(folder));
+    commands.push(pipeToLint('kubectl', 'kustomize', ...flags, shown(folder)));
   }
 
-  return { selectors, commands, ...(chart !== undefined && { chart: 'unrendered' }) };
+  return { selectors, commands, helmCommand, ...(chart !== undefined && { chart: 'unrendered' }) };
 }
+
+const pipeToLint = (...words: string[]): string =>
+  `${words.map((word) => programWord(word)).join(' ')} | etcd-list lint -`;
 
 /** The folder of a kustomization that labels files outside of the run. */
 export function partlyReadBuild(

@@ -20,6 +20,7 @@ import type { Unread } from '#selectors/checks/cluster/storedObjects';
 import { countStates, type CoveredSelector } from '#selectors/checks/coverage';
 import type { GapReason } from '#selectors/checks/revision/model';
 import type { Coverage } from '#common/text/coverageText';
+import { onDisk } from '#selectors/language/across/places';
 import { shownMessage } from '#selectors/language/firstSentence';
 import { sum } from '#common/collections/sum';
 import { LineIndex, type LinePosition } from '#common/sourceText/lines';
@@ -45,8 +46,12 @@ export interface LintedFile {
   readonly selectors: readonly CoveredSelector[];
   /** With `--verbose`, all but those that match. */
   readonly gaps: readonly Gap[];
-  /** `chart` is set for a template, and says whether Helm has rendered its chart. */
-  readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
+  readonly hidden: HiddenSelectors & {
+    /** Set for a template. Says whether Helm has rendered its chart. */
+    readonly chart?: 'rendered' | 'unrendered';
+    /** The one of `commands` that renders the chart. */
+    readonly helmCommand?: string | undefined;
+  };
   /** Only Kustomize's output shows whether its objects have a Prometheus, a Node or a changed label. */
   readonly needsBuild?: boolean;
   /** False if it got `not-checked`, even if that is hidden or ignored. */
@@ -191,7 +196,7 @@ export function placedDiagnostics(
     end: lines.positionAt(found.span.end),
     fixes: found.fixes.map(({ title }) => title),
     ...(found.related && {
-      related: found.related.map(({ path, ...rest }) => ({
+      related: found.related.map(onDisk).map(({ path, ...rest }) => ({
         file: rest.object || isAbsolute(name) ? path : relative('', path),
         ...rest,
       })),
@@ -264,6 +269,12 @@ export const selectorCount = (files: readonly LintedFile[]): number =>
 
 export const totalCoverage = (files: readonly LintedFile[]): Coverage =>
   countStates(files.flatMap(({ selectors }) => selectors));
+
+/** The selectors of a file that were not checked because a chart's templates hide their labels. */
+export function hiddenByChart({ hidden, selectors }: LintedFile): CoveredSelector[] {
+  if (hidden.chart === undefined) return [];
+  return selectors.filter(({ reason }) => reason === 'template' || reason === 'unrendered');
+}
 
 export const fileCount = (files: readonly LintedFile[]): number =>
   files.filter(({ object }) => object === undefined).length;

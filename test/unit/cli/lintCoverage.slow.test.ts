@@ -165,11 +165,11 @@ describe('in files', () => {
 
   it('prints at most three commands', async () => {
     const files = ['a', 'b', 'c', 'd'].flatMap((name): [string, string][] => [
-      [`${name}/Chart.yaml`, `name: ${name}`],
-      [`${name}/templates/a.yaml`, templated],
+      [`${name}/kustomization.yaml`, 'resources: [a.yaml]\nreplacements: [{path: r.yaml}]'],
+      [`${name}/a.yaml`, yaml(stray)],
     ]);
     const { stderr } = await lint(tempFolder(Object.fromEntries(files)));
-    expect(stderr.match(/helm template/g)).toHaveLength(3);
+    expect(stderr.match(/kubectl kustomize/g)).toHaveLength(3);
   });
 
   it.each(['json', 'sarif'])('escapes control characters in %s', async (format) => {

@@ -29,6 +29,12 @@ const root = tempFolder({
   'parent/charts/oven/Chart.yaml': 'name: oven',
   'parent/charts/oven/templates/oven.yaml': TEMPLATED,
   'loose/oven.yaml': TEMPLATED,
+  'split/Chart.yaml': 'name: oven',
+  'split/templates/pod.yaml': pod('oven', '"{{ .Release.Name }}"'),
+  'split/templates/service.yaml':
+    'apiVersion: v1\nkind: Service\nmetadata: {name: oven}\nspec: {selector: {app: oven}}',
+  'written/Chart.yaml': 'name: oven',
+  'written/templates/oven.yaml': workload('{matchLabels: {app: oven}}'),
   'plain/kustomization.yaml': 'resources: [oven.yaml]\nnamePrefix: a-',
   'plain/oven.yaml': workload('{matchLabels: {app: a/b}}'),
   'base/kustomization.yaml': 'resources: [oven.yaml]',
@@ -59,6 +65,7 @@ describe('lint', () => {
     [['base', 'prod'], 1, ['kubectl kustomize ./prod | etcd-list lint -']],
     [['prod'], 1, ['kubectl kustomize ./prod | etcd-list lint -']],
     [['loose'], 1, []],
+    [['split'], 0, []],
     [['plain'], 0, []],
   ])('counts the hidden selectors of %j', async (paths, selectors, commands) => {
     const { stdout } = await runCommand(['lint', '-o', 'json', ...paths]);
@@ -100,10 +107,47 @@ describe('lint', () => {
     expect(sarifFaults(JSON.parse(stdout))).toEqual([]);
   });
 
+  it.each([
+    [['my chart'], '1 selector in a Helm chart was not checked: add --helm'],
+    [['my chart', 'parent'], '2 selectors in Helm charts were not checked: add --helm'],
+    [['split'], '1 selector in a Helm chart was not checked: add --helm'],
+    [['written'], '1 of 1 selector matches'],
+    [['loose'], '1 selector could not be judged; --verbose says why'],
+    [
+      ['my chart', 'parent', 'written'],
+      '1 of 1 selector matches. 2 more in Helm charts were not checked: add --helm',
+    ],
+    [
+      ['my chart', 'loose', '--verbose'],
+      '1 selector could not be judged. 1 more in a Helm chart was not checked: add --helm',
+    ],
+  ])('counts in its last line what the charts of %j hide', async (args, ending) => {
+    const { stderr } = await runCommand(['lint', '--ignore=overlapping-workloads', ...args]);
+    expect(stderr.split('0 warnings. ')[1]).toBe(`${ending}\n`);
+  });
+
+  it("offers an overlay's command, and none for a chart", async () => {
+    const { stderr } = await runCommand(['lint', 'my chart', 'prod']);
+    expect(stderr.match(/.* \| etcd-list lint -/g)).toEqual([
+      '  kubectl kustomize ./prod | etcd-list lint -',
+    ]);
+  });
+
+  it('names --helm in SARIF, for each template that hides selectors', async () => {
+    const { stdout } = await runCommand(['lint', '-o', 'sarif', 'parent', 'written', 'loose']);
+    const message = { text: expect.stringMatching(/add --helm\.$/) as string };
+    const artifactLocation = { uri: 'parent/charts/oven/templates/oven.yaml' };
+    const note = { message, locations: [{ physicalLocation: { artifactLocation } }] };
+    expect(JSON.parse(stdout)).toMatchObject({
+      runs: [{ invocations: [{ toolExecutionNotifications: [note] }] }],
+    });
+  });
+
   it('prints the command if an overlay hides a wrong label, and no selector', async () => {
     const { code, stdout, stderr } = await runCommand(['lint', '-o', 'sarif', 'labels']);
     expect(code).toBe(0);
     expect(stderr).toContain('To check what templates or overlays hide:');
+    expect(stdout).toContain('"Invalid, unless Kustomize repairs it: check the build. ');
     expect(stdout).toContain('kubectl kustomize ./labels');
   });
 

@@ -29,14 +29,16 @@ export function registerCheckCluster(
     const progress = startProgress('Checking selectors in the cluster');
     const signal = AbortSignal.any([call.signal, progress.signal]);
     try {
+      const { kind, id, kubeconfig } = connection.id;
       const reader = openReader(connection, {
         signal,
+        kubectl: kind === 'context' ? { context: id, kubeconfig } : {},
         onProgress: (resource, { objects }) =>
           progress.report(`${resource}, ${counted(objects, 'object')} so far`),
       });
 
       // A file can be read whole without loading a server.
-      const mayReadAll = isConfirmed || connection.id.kind === 'snapshot';
+      const mayReadAll = isConfirmed || kind === 'snapshot';
       const subject = { namespace };
       const files = appliedFiles(new ObjectIndex(), subject);
       const check = await checkCluster(reader, files, subject, mayReadAll);
@@ -44,7 +46,7 @@ export function registerCheckCluster(
 
       if (check.kind !== 'checked') {
         // Only on a context does the command ask for a namespace.
-        const mayBeTenant = namespace === '' && connection.id.kind === 'context';
+        const mayBeTenant = namespace === '' && kind === 'context';
         const hint = mayBeTenant ? ' Run the check again, and type a namespace.' : '';
         throw badRequest(`${check.lines.join('. ')}.${hint}`);
       }

@@ -15,6 +15,12 @@ export interface Unread {
   readonly reason: 'forbidden' | 'skipped' | 'unreadable' | 'failed' | 'tooMany' | 'tooLarge';
 }
 
+/** What kubectl needs to reach a cluster. Empty for its defaults, and for an etcd. */
+export interface KubectlAccess {
+  readonly context?: string | undefined;
+  readonly kubeconfig?: string | undefined;
+}
+
 export class StoredObjects {
   /** Not yet folded into their owners. */
   readonly objects: ObjectSummary[] = [];
@@ -30,6 +36,8 @@ export class StoredObjects {
     readonly cluster: string,
     /** Whether the user has said that the files will be applied to it. */
     readonly isTarget: boolean,
+    /** Absent for a backup, in which the status of each object is old. */
+    readonly live?: KubectlAccess,
   ) {}
 
   /** Grows with each list that is read. */

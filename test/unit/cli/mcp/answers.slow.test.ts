@@ -119,6 +119,13 @@ describe('flags', () => {
     expect(JSON.stringify(answer)).not.toMatch(/add --|\(--|aboutFlags/);
   });
 
+  it('are not advised by lint for a chart that it cannot compare with the cluster', async () => {
+    const answer = await ask('lint', { paths: ['chart'], cluster: true }, 'etcd');
+    expect(JSON.stringify(answer)).toMatch(/they are templates/);
+    expect(JSON.stringify(answer)).toMatch(/helm template /);
+    expect(JSON.stringify(answer)).not.toContain('--helm');
+  });
+
   it('are not advised by run_list for an unknown resource', async () => {
     const { error } = await ask('run_list', { resource: 'kettles' }, 'a snapshot');
     expect(error).toContain('kettles');

@@ -56,7 +56,7 @@ export const DROPPED_FACTS: readonly DroppedFact[] = [
     why: 'It explains the exit code. The warning before it names the damage, and what may be missing.',
   },
   {
-    text: /add --kubernetes-version$|: add --context NAME to measure|^Or add --helm/,
+    text: /add --kubernetes-version$|: add --context NAME to measure| not checked: add --helm$/,
     from: ['MCP'],
     why: 'The tool has no such flag. The doubt stays: the assumed version, the unknown figures, the unchecked selectors.',
   },

@@ -15,3 +15,16 @@ it('has no doubt about a selector that matches nothing', () => {
     '2 of 3 selectors match; --verbose lists the rest',
   );
 });
+
+it.each([
+  [{ notChecked: 12, formOnly: 1 }, '13 selectors could not be judged; --verbose says why'],
+  [{ formOnly: 1 }, '1 selector could not be judged; --verbose says why'],
+  [
+    { unmatched: 1, withFinding: 1, notChecked: 4 },
+    '0 of 2 selectors match, and 4 more could not be judged; --verbose says why',
+  ],
+  [{ unmatched: 2 }, '0 of 2 selectors match; --verbose lists the rest'],
+])('says "0 of N" only of the judged selectors among %o', (states, text) => {
+  expect(coverageText({ ...NONE, ...states }, '--verbose')).toBe(text);
+  expect(coverageText({ ...NONE, ...states })).toBe(text.split(';')[0]);
+});

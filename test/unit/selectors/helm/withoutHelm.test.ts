@@ -77,7 +77,7 @@ describe('without Helm', () => {
 
   it('names --helm if a chart hides selectors', async () => {
     const { code, stderr } = await runCommand(['lint', '.'], { env: { PATH: tools } });
-    expect([code, stderr]).toEqual([0, expect.stringContaining('Or add --helm')]);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/not checked: add --helm\n$/)]);
   });
 });
 
