@@ -33,6 +33,9 @@ const root = tempFolder({
   'split/templates/pod.yaml': pod('oven', '"{{ .Release.Name }}"'),
   'split/templates/service.yaml':
     'apiVersion: v1\nkind: Service\nmetadata: {name: oven}\nspec: {selector: {app: oven}}',
+  'logs/run.sh': 'kubectl logs -n town -l app.kubernetes.io/name=bakery',
+  'logs/plain/oven.yaml': pod('oven', 'bakery'),
+  'logs/chart/oven.yaml': pod('oven', 'a').replace('{app: a}', '{{ include "labels" . }}'),
   'written/Chart.yaml': 'name: oven',
   'written/templates/oven.yaml': workload('{matchLabels: {app: oven}}'),
   'plain/kustomization.yaml': 'resources: [oven.yaml]\nnamePrefix: a-',
@@ -88,6 +91,17 @@ describe('lint', () => {
     const { stdout } = await runCommand(['lint', path]);
     expect(stdout.includes('selects no Pod')).toBe(isReported);
   });
+
+  it.each([
+    ['logs/plain', true],
+    ['logs', false],
+  ])(
+    "doubts a command's label key only if no template may write it: %s",
+    async (path, isDoubted) => {
+      const { stdout } = await runCommand(['lint', 'logs/run.sh', path]);
+      expect(stdout.includes('One has that value under app.')).toBe(isDoubted);
+    },
+  );
 
   it('warns if standard input is empty', async () => {
     const { stderr } = await runCommand(['lint', '-'], { input: '' });

@@ -255,15 +255,18 @@ export class Search {
     }
   }
 
-  /** Objects that are not far, and that match if their templates give the right labels. */
-  *uncertainMatches(query: LabelQuery): Generator<IndexedObject, void> {
+  /** Objects up to a distance that match if their templates give the right labels. */
+  *uncertainMatches(
+    query: LabelQuery,
+    reach: number = Distance.kustomization,
+  ): Generator<IndexedObject, void> {
     const { target, namespace, requirements } = query;
-    const supersets = [[this.index.get(target, 'uncertain')], this.near(target)];
+    const supersets = [[this.index.get(target, 'uncertain')], this.within(target, reach)];
     for (const entry of this.scan(supersets, costOf(requirements))) {
       const { object } = entry;
       if (object.role !== target || !requirements.every((each) => mayBeMet(each, object))) continue;
 
-      if (this.distance(entry) < Distance.far && this.mayShareNamespace(namespace, entry)) {
+      if (this.distance(entry) <= reach && this.mayShareNamespace(namespace, entry)) {
         yield entry;
       }
     }

@@ -148,7 +148,10 @@ function typoIn(
   // A query without a namespace gets `default`, so that counts as any namespace.
   const namespace = usesContextNamespace || written === 'default' ? undefined : written;
   const query = { target, namespace, requirements: [requirement] };
-  const mayBeTemplated = searches.some((search) => some(search.uncertainMatches(query)));
+
+  // A command is in no folder of manifests, so any chart of the workspace may have its label.
+  const reach = selector.form === 'text' ? Distance.far : Distance.kustomization;
+  const mayBeTemplated = searches.some((search) => some(search.uncertainMatches(query, reach)));
   for (const search of searches) {
     for (const entry of search.scan([search.within(target, Distance.far)], cost)) {
       const typo = findTypo(requirement, search.withAddedLabels(entry, [requirement]));
