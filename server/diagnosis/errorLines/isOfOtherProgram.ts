@@ -2,9 +2,11 @@
 import type { ExplainedError } from './explainErrors';
 import { findApiUri } from './namedRequest';
 
+/** A log collector adds the Pod, namespace and Node to the lines of any program, so those are no signs. */
 const KUBERNETES_SIGNS = [
-  /kube|k8s|etcd|api-?server|\bhelm\b|:(?:6443|2379)\b/i,
-  /\b(?:pod|namespace|configmap|daemonset|statefulset|replicaset)s?\b/i,
+  /etcd|api-?server|\bhelm\b|:(?:6443|2379)\b/i,
+  /kube(?:ctl|let|adm|config|-(?:controller-manager|scheduler|proxy|system))/i,
+  /kubernetes(?: |\.default)|k8s\.io/i,
   // The header of klog.
   /\b[IWEF]\d{4} [\d:.]+ +\d+ \w+\.go:/,
   // The words of kubectl, client-go, controller-runtime and the kubelet.
