@@ -6,19 +6,26 @@ import type { Change, History } from '#protocol/reports/history';
 
 type Subject = WithHandle<HistorySubject>;
 
+interface Kept {
+  readonly subject: Subject;
+  readonly deletions: Map<string, Change>;
+}
+
+const MAX_SUBJECTS = 10;
+
 const idOf = ({ keyHex, revision }: Change): string => `${keyHex} ${revision}`;
 
 export class KeptDeletions {
-  private subject: Subject | undefined;
-  private readonly deletions = new Map<string, Change>();
+  /** The subjects that had deletions, the one read last first. */
+  private kept: readonly Kept[] = [];
 
   /** Takes a new read. Returns its changes, and apart from them the compacted deletions of earlier reads. */
   update(subject: Subject, history: History): { current: Change[]; compacted: Change[] } {
-    if (!this.subject || !isSameSubject(this.subject, subject)) this.deletions.clear();
-    this.subject = subject;
+    const earlier = this.kept.find((each) => isSameSubject(each.subject, subject));
+    const deletions = earlier?.deletions ?? new Map<string, Change>();
 
     // After a compaction at the deletion itself, etcd may still have the deletion, but not the object.
-    const compacted = [...this.deletions.values()]
+    const compacted = [...deletions.values()]
       .filter(({ revision }) => BigInt(revision) <= BigInt(history.oldestRevision))
       .sort((a, b) => Number(b.revision) - Number(a.revision));
     const compactedIds = new Set(compacted.map(idOf));
@@ -26,7 +33,12 @@ export class KeptDeletions {
 
     for (const change of current) {
       const hasObject = change.type === 'deleted' && change.before !== undefined;
-      if (hasObject) this.deletions.set(idOf(change), change);
+      if (hasObject) deletions.set(idOf(change), change);
+    }
+
+    if (deletions.size > 0) {
+      const others = this.kept.filter((each) => each !== earlier);
+      this.kept = [{ subject, deletions }, ...others].slice(0, MAX_SUBJECTS);
     }
 
     return { current, compacted };

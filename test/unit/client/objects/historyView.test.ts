@@ -274,7 +274,7 @@ describe('a deletion that etcd has compacted since the last read', () => {
     const view = new HistoryView({ request }, { status: connected }, { showChange });
     await view.show(pods);
     const items = () => view.getChildren().map((row) => view.getTreeItem(row));
-    return { view, showChange, items, labels: () => items().map(({ label }) => label) };
+    return { view, request, showChange, items, labels: () => items().map(({ label }) => label) };
   }
 
   it('keeps its row through each Refresh, marked and without Recover', async () => {
@@ -312,10 +312,27 @@ describe('a deletion that etcd has compacted since the last read', () => {
     { namespace: 'shop' },
     { key: '2f61' },
     { handle: takeHandle({ ...connected, source: { kind: 'etcd', id: 'other' } }) },
-  ])('leaves with its subject: %j', async (other) => {
-    const { view, items } = await afterCompaction({});
+  ])('is shown only for its own subject, also after %j', async (other) => {
+    const { view, items, labels } = await afterCompaction({});
     await view.show({ ...pods, ...other });
     expect(items()).toHaveLength(2);
     expect(treeView.message).not.toContain('Kept');
+    await view.show(pods);
+    expect(labels()).toEqual(['recent', 'old', 'Refresh']);
+  });
+
+  const namespaces = (count: number) => Array.from({ length: count }, (_, n) => `n${n}`);
+  it.each([
+    ['nine others with deletions', namespaces(9), [recent], true],
+    ['ten others with deletions', namespaces(10), [recent], false],
+    ['twenty others without any', namespaces(20), [], true],
+    ['one other, read twenty times', namespaces(20).fill('shop'), [recent], true],
+    ['ten others, if it was read between them', ['a', undefined, ...namespaces(9)], [recent], true],
+  ])('is kept for the last ten subjects: %s', async (_, others, changes, isKept) => {
+    const { view, request, labels } = await afterCompaction({});
+    request.mockResolvedValue({ ...history, oldestRevision: '20', changes });
+    for (const namespace of others) await view.show({ ...pods, ...(namespace && { namespace }) });
+    await view.show(pods);
+    expect(labels().includes('old')).toBe(isKept);
   });
 });
