@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openQueries } from '#selectors/language/openDocument';
 import type { QueryRequest } from '#selectors/language/query/model';
+import { requestHeading } from '#selectors/language/query/requestHeading';
 import { faults, found, nothing, open, request } from './support';
 
 const LIST = {
@@ -208,4 +209,19 @@ it('shows no token in the outline', () => {
   const text = 'curl -H "Authorization: Bearer hunter2" https://a:hunter2@h/api/v1/pods';
   expect(JSON.stringify(open(text).symbols())).not.toContain('hunter2');
   expect(JSON.stringify(open(text).analyze())).not.toContain('hunter2');
+});
+
+it.each([
+  [
+    String.raw`{"kind":"Event","requestURI":"/api/v1/pods?labelSelector=app\u0026limit=5","verb":"list"}`,
+    '/api/v1/pods?labelSelector=app&limit=5',
+  ],
+  ['{\n  "requestURI": "/api/v1/pods",\n  "verb": "list"\n}', '/api/v1/pods'],
+  ['"HTTP" verb="LIST" URI="/api/v1/pods?limit=5" latency="3ms"', '/api/v1/pods?limit=5'],
+  [String.raw`{"msg":"Get \"https://h/api/v1/pods\": EOF","level":"error"}`, '/api/v1/pods'],
+  ['GET "/api/v1/pods"', 'GET "/api/v1/pods"'],
+  ['/api/v1/pods # all', '/api/v1/pods # all'],
+  ["kubectl get pods -l 'app=web'", "kubectl get pods -l 'app=web'"],
+])('takes only the request of %j as its heading', (text, heading) => {
+  expect(open(text).queries().map((query) => requestHeading(text, query))).toEqual([heading]);
 });
