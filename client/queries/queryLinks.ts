@@ -17,7 +17,7 @@ export type QueryLink =
 export function documentLink(link: QueryLink, written: string): DocumentLink {
   const { row } = link;
   if ('explains' in link) {
-    const range = new Range(row, 0, row, written.length);
+    const range = new Range(row, written.search(/\S/), row, written.length);
     return commandLink(range, 'Explain this query', commands.explainQuery, link.explains);
   }
 

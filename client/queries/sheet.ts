@@ -8,7 +8,7 @@ import type { ListDone } from '#protocol/model';
 import { listBytes } from '#protocol/costs/listCost';
 import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
-import { queryCostLeaders, type LeadingLine } from '#protocol/costs/queryLeaders';
+import { queryCostLeaders, wrapLeaders, type LeadingLine } from '#protocol/costs/queryLeaders';
 import { isServed, lacksKinds } from '#protocol/costs/served';
 import { NOT_CHECKED } from '#protocol/queries/queryFiles';
 import { listText } from '#protocol/wording/queryText';
@@ -271,7 +271,8 @@ export class Sheet {
       return [{ text: `Running query ${this.results.length} of ${rows.length}…` }];
     }
 
-    const lines = queryCostLeaders(rows, 'etcdList.kubernetesVersion');
+    const leaders = queryCostLeaders(rows, 'etcdList.kubernetesVersion');
+    const lines = wrapLeaders(leaders, VISIBLE_COLUMNS);
     if (this.failure === undefined) return lines;
 
     const { index, sentence } = this.failure;

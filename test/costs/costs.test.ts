@@ -179,9 +179,9 @@ function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
     const verb = name === 'keys' ? 'reads' : 'scans';
     const ranking =
       new RegExp(`^Query that ${verb} the most.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
-    const named = ranking.matchAll(/(?::|possibly) lines? (\d)/g);
+    const named = ranking.matchAll(/(?::\n |possibly) lines? (\d)/g);
     const mayLead = Array.from(named, ([, line]) => Number(line));
-    if (leader === undefined) expect.soft(ranking).toMatch(/^$|: possibly /);
+    if (leader === undefined) expect.soft(ranking).toMatch(/^$|:\n {2}possibly /);
     else expect.soft(mayLead, text).toContain(leader);
   }
 }

@@ -80,7 +80,7 @@ describeVSCode(
       await lens(code, 'Run all');
       const found = await resultsSay(
         code,
-        /^Query that reads the most keys from etcd: line \d, pods, [\d,]+ keys read, 3 rows returned$/m,
+        /^Query that reads the most etcd keys:\n {2}line \d, pods, [\d,]+ keys read, 3 rows returned$/m,
       );
       expect(found).toMatch(/^LINE +RESOURCE +KEYS +ROWS +REQUESTS +BYTES +QUERY$/m);
       expect(found).toMatch(/^ +8 +nodes +\d.* Nodes$/m);
@@ -108,7 +108,7 @@ describeVSCode(
 
     it('leads from the most expensive query of the results to its explanation', async () => {
       const code = workbench();
-      await followLink(code, /^Query/);
+      await followLink(code, /^line/);
       const { frame } = await ListPanel.find(code);
       const tab = frame.getByRole('tabpanel', { name: 'Explain' });
       // The earlier explanation of this query had no run to take these keys from.

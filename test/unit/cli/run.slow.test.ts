@@ -323,10 +323,11 @@ describe('a pasted script with --keep-going', () => {
   it('runs the other lines, ends with the costliest, and exits with 2', async () => {
     const { code, printed, said } = await run(script, ['-o', 'name', '--keep-going']);
     expect([code, names(printed)]).toEqual([2, ['configmap/one', 'pod/a']]);
-    expect(said.split('\n').slice(-4)).toEqual([
+    expect(said.split('\n').slice(-5)).toEqual([
       '3 queries: 2 done, 1 not run',
       '',
-      'Query that reads the most keys from etcd: line 4, pods, 5 keys read, 1 row returned',
+      'Query that reads the most etcd keys:',
+      '  line 4, pods, 5 keys read, 1 row returned',
       'Not run, so not compared: line 2',
     ]);
   });

@@ -27,16 +27,13 @@ it("links a leader to its explanation, and a row's first two cells to its query"
   const page = await documents.open(uri, '');
   const explains = { uri, version: 3, index: 0 };
   const shows = { uri, line: 12 };
-  page.show(
-    'Query that scans the most objects: line 12\nLINE  RESOURCE  STATE\n  12  events    done',
-    [
-      { row: 0, explains },
-      { row: 2, shows },
-    ],
-  );
+  page.show('  line 12, events, 240\nLINE  RESOURCE  STATE\n  12  events    done', [
+    { row: 0, explains },
+    { row: 2, shows },
+  ]);
   const [document] = window.showTextDocument.mock.calls[0] as unknown as [{ uri: never }];
   expect(documents.provideDocumentLinks(document)).toMatchObject([
-    { range: new Range(0, 0, 0, 42), target: commandUri('explainQuery', explains) },
+    { range: new Range(0, 2, 0, 22), target: commandUri('explainQuery', explains) },
     { range: new Range(2, 2, 2, 12), target: commandUri('followLink', shows) },
   ]);
   page.show('### one query');

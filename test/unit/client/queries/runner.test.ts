@@ -677,10 +677,11 @@ describe('all queries of a file', () => {
     server.answers['etcdList/etcdCost'] = () => etcdCost;
     await runner.all(fileOf(request(), request({ continueOf: 0 }), null, request()));
     expect(pages[0]?.[1]).toMatch(/^Running query 1 of 4…\n[^]* running /);
-    expect(pages[0]?.at(-1)?.split('\n', 11)).toEqual([
+    expect(pages[0]?.at(-1)?.split('\n', 12)).toEqual([
       'For Kubernetes 1.34, assuming default settings:',
-      'Query that scans the most objects: line 2, pods, 240',
-      '  Tied with line 11',
+      'Query that scans the most objects:',
+      '  line 2, pods, 240',
+      '  tied with line 11',
       'Not run, so not compared: line 8',
       'Skipped, so not compared: line 5',
       '',
@@ -691,8 +692,8 @@ describe('all queries of a file', () => {
       '  11  pods      done        0      240  ░░░░░░     2  4.6 kB  Query 4',
     ]);
     expect(links.at(-1)).toEqual([
-      { row: 1, explains: { uri, version: file.version, index: 0 } },
-      ...[2, 5, 8, 11].map((line, i) => ({ row: 7 + i, shows: { uri, line } })),
+      { row: 2, explains: { uri, version: file.version, index: 0 } },
+      ...[2, 5, 8, 11].map((line, i) => ({ row: 8 + i, shows: { uri, line } })),
     ]);
     expect(runs.of(alone(request()))?.etcdCost).toEqual(etcdCost);
     expect(server.lists).toMatchObject([{ cells: true }, { cells: true }]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { queryCostTable, type QueryCostRow } from '#protocol/costs/queryCosts';
-import { queryCostLeaders } from '#protocol/costs/queryLeaders';
+import { queryCostLeaders, wrapLeaders } from '#protocol/costs/queryLeaders';
 import { toFigure, type CostPlan, type Lane, type UnknownLane } from '#protocol/costs/costPlan';
 import { exactLane } from '#test/costPlans';
 
@@ -115,9 +115,12 @@ it("ranks by the API server's work, and says what it did not compare", () => {
   const readsMuch = row(5, 'pods', { ...pods.plan, ...ours({ keys: 20_000 }) });
   expect(leaders(readsMuch, events, row(7, 'pods', known({ keys: 0 })), prefix, failed)).toEqual([
     FOR_SERVER,
-    'Query that reads the most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
-    'Query that scans the most objects: line 5, pods, 20,000',
-    'Query that reads the most keys, of those that no API server serves: line 9, /app/, 900 keys read, 2 rows returned',
+    'Query that reads the most etcd keys:',
+    '  line 1, events, ~300 keys read, 2 rows returned',
+    'Query that scans the most objects:',
+    '  line 5, pods, 20,000',
+    'Most keys among the queries that no API server serves:',
+    '  line 9, /app/, 900 keys read, 2 rows returned',
     'Failed, so not compared: line 12',
     'No figure, so not compared: line 7',
   ]);
@@ -127,7 +130,7 @@ it('names the server and its nearest version, also after a list of every kind', 
   const everyKind = row(1, '/registry/', onServer({ is: 'unknown', why: 'notKept' }, ''));
   const yours = { ...pods.plan!.yours!, version: '1.99', answersAs: '1.34' };
   const named = row(5, 'pods', { yours });
-  expect(leaders(named)).toEqual([expect.stringContaining('1.99'), FOR_SERVER, expect.any(String)]);
+  expect(leaders(named)).toEqual([expect.stringContaining('1.99'), ...leaders(pods)]);
   expect(leaders(everyKind, named)).toEqual([
     ...leaders(named),
     'No figure, so not compared: line 1',
@@ -136,12 +139,13 @@ it('names the server and its nearest version, also after a list of every kind', 
 
 it('ranks by our run, and names no server, if none could send any of the lists', () => {
   expect(leaders(prefix)).toEqual([
-    'Query that reads the most keys from etcd: line 9, /app/, 900 keys read, 2 rows returned',
+    'Query that reads the most etcd keys:',
+    '  line 9, /app/, 900 keys read, 2 rows returned',
   ]);
 });
 
 it('names one key in the singular', () => {
-  expect(leaders(row(9, '/app/', ours({ keys: 1 })))[0]).toContain(', 1 key read, ');
+  expect(leaders(row(9, '/app/', ours({ keys: 1 })))[1]).toContain(', 1 key read, ');
 });
 
 it('names a leader for each range of versions that has its own', () => {
@@ -150,23 +154,58 @@ it('names a leader for each range of versions that has its own', () => {
   const uncached = row(3, 'events', byVersion({ keys: 300 }, { keys: 300 }, { keys: 300 }));
   expect(leaders(walk(830), uncached)).toEqual([
     'Your Kubernetes version is unknown: set OPTION',
-    'Query that reads the most keys from etcd before 1.31: line 1, pods, 1,460 keys read, 2 rows returned',
-    'Query that reads the most keys from etcd on 1.31 to 1.33: line 1, pods, 830 keys read, 2 rows returned',
-    'Query that reads the most keys from etcd since 1.34: line 3, events, 300 keys read, 2 rows returned',
-    'Query that scans the most objects since 1.34: line 1, pods, 2,100',
+    'Query that reads the most etcd keys before 1.31:',
+    '  line 1, pods, 1,460 keys read, 2 rows returned',
+    'Query that reads the most etcd keys on 1.31 to 1.33:',
+    '  line 1, pods, 830 keys read, 2 rows returned',
+    'Query that reads the most etcd keys since 1.34:',
+    '  line 3, events, 300 keys read, 2 rows returned',
+    'Query that scans the most objects since 1.34:',
+    '  line 1, pods, 2,100',
   ]);
   const named = queryCostLeaders([walk(830), uncached], '').map(({ leader }) => leader?.line);
-  expect(named).toEqual([undefined, 1, 1, 3, 1]);
-  expect(leaders(walk(290), uncached)).toContain(
-    'Query that reads the most keys from etcd since 1.31: line 3, events, 300 keys read, 2 rows returned',
-  );
+  expect(named).toEqual([undefined, undefined, 1, undefined, 1, undefined, 3, undefined, 1]);
+  expect(leaders(walk(290), uncached).slice(3, 5)).toEqual([
+    'Query that reads the most etcd keys since 1.31:',
+    '  line 3, events, 300 keys read, 2 rows returned',
+  ]);
+});
+
+it('fits every title, answer and condition into 56 columns, and breaks no title', () => {
+  const many = { keys: 1_234_567, scanned: 1_234_567 };
+  const queries = [
+    row(
+      1000,
+      'validatingadmissionpolicybindings',
+      byVersion(many, { keys: 9 }, { keys: 0, scanned: 7 }),
+    ),
+    row(1001, `/${'long/'.repeat(20)}`, ours(many)),
+    ...[1, 2, 3, 4, 5, 6].map((n) => ({ ...failed, line: 2000 + n })),
+  ];
+  const whole = queryCostLeaders(queries, 'etcdList.kubernetesVersion');
+  const lines = wrapLeaders(whole, 56);
+  const texts = lines.map(({ text }) => text);
+  expect(texts.filter((text) => text.length > 56)).toEqual([]);
+  expect(texts.filter((text) => text.endsWith(':'))).toEqual([
+    'Query that reads the most etcd keys before 1.31:',
+    'Query that reads the most etcd keys on 1.31 to 1.33:',
+    'Query that reads the most etcd keys since 1.34:',
+    'Query that scans the most objects since 1.34:',
+    'Most keys among the queries that no API server serves:',
+  ]);
+  expect(lines.filter(({ leader }) => leader?.line === 1001).map(({ text }) => text)).toEqual([
+    '  line 1001, /long/long/long/long/long/long/l…,',
+    '    1,234,567 keys read, 2 rows returned',
+  ]);
 });
 
 it('tells a range of versions that reads no keys from one without a figure', () => {
   const cached = { keys: 0, scanned: 9 };
-  expect(leaders(row(1, 'pods', byVersion(undefined, cached, cached))).slice(1, 3)).toEqual([
-    'Query that reads the most keys from etcd before 1.31: unknown',
-    'Query that reads the most keys from etcd since 1.31: none',
+  expect(leaders(row(1, 'pods', byVersion(undefined, cached, cached))).slice(1, 5)).toEqual([
+    'Query that reads the most etcd keys before 1.31:',
+    '  unknown',
+    'Query that reads the most etcd keys since 1.31:',
+    '  none',
   ]);
 });
 
@@ -182,14 +221,17 @@ it('states the condition for later pages, and never ranks a list of another etcd
 it('ranks the known keys, and names an either-or beside them only if it could lead', () => {
   const known300 = row(1, 'events', known({ keys: 300 }));
   const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));
-  expect(leaders(known300, ...walks).slice(1, 5)).toEqual([
-    'Query that reads the most keys from etcd: line 1, events, 300 keys read, 2 rows returned',
-    '  Or possibly line 3, pods, 0 or 900 keys',
-    '  Or possibly line 4',
-    'Query that scans the most objects: line 2, pods, 9',
+  expect(leaders(known300, ...walks).slice(1, 7)).toEqual([
+    'Query that reads the most etcd keys:',
+    '  line 1, events, 300 keys read, 2 rows returned',
+    '  or possibly line 3, pods, 0 or 900 keys',
+    '  or possibly line 4',
+    'Query that scans the most objects:',
+    '  line 2, pods, 9',
   ]);
-  expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 2)).toEqual([
-    'Query that reads the most keys from etcd: possibly line 2, pods, 0 or 900 keys',
+  expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 3)).toEqual([
+    'Query that reads the most etcd keys:',
+    '  possibly line 2, pods, 0 or 900 keys',
   ]);
   expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
 });
@@ -207,26 +249,23 @@ function scansEither(...scans: Scans[]): Partial<CostPlan> {
   return onServer({ is: 'eitherOr', on: 'recentWrite', cases });
 }
 
-const PODS_LEAD = 'Query that scans the most objects: line 2, pods, 4,996 or 1,999';
-const PODS_COULD = '  Or possibly line 2, pods, 4,996 or 1,999';
-const NOT_CERTAIN = [
-  'Query that scans the most objects: possibly line 2, pods, 4,996 or 1,999',
-  '  Or possibly line 3',
-];
+const PODS_LEAD = '  line 2, pods, 4,996 or 1,999';
+const PODS_COULD = '  or possibly line 2, pods, 4,996 or 1,999';
+const NOT_CERTAIN = ['  possibly line 2, pods, 4,996 or 1,999', '  or possibly line 3'];
 
 it.each<[Scans[], string[]]>([
   [[12], [PODS_LEAD]],
   [[0, 1998], [PODS_LEAD]],
   [[0, 1999], NOT_CERTAIN],
   [[around(1500)], NOT_CERTAIN],
-  [[1999], ['Query that scans the most objects: line 3, configmaps, 1,999', PODS_COULD]],
-  [[5000], ['Query that scans the most objects: line 3, configmaps, 5,000']],
+  [[1999], ['  line 3, configmaps, 1,999', PODS_COULD]],
+  [[5000], ['  line 3, configmaps, 5,000']],
 ])('ranks an either-or by its lowest figure, against %j', (scans, lines) => {
   const queries = [
     row(2, 'pods', scansEither(4996, 1999)),
     row(3, 'configmaps', scansEither(...scans)),
   ];
-  expect(leaders(...queries).slice(1, -1)).toEqual(lines);
+  expect(leaders(...queries).slice(2, -1)).toEqual(lines);
 });
 
 it.each([
@@ -253,8 +292,9 @@ it('does not rank a range that is wider than a factor of two', () => {
   const keys = { likely: 500, low: 100, high: 900 };
   const wide = row(2, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys } }));
   expect(leaders(events, wide).slice(1)).toEqual([
-    'Query that reads the most keys from etcd: line 1, events, ~300 keys read, 2 rows returned',
-    '  Or possibly line 2, events, 100 to 900 keys',
+    'Query that reads the most etcd keys:',
+    '  line 1, events, ~300 keys read, 2 rows returned',
+    '  or possibly line 2, events, 100 to 900 keys',
   ]);
 });
 
@@ -262,10 +302,12 @@ it('names the lines that tie with a leader, and none that come close', () => {
   const ties = [1207, 1206, 1207].map((keys, i) => row(20 + i, 'events', known({ keys })));
   expect(leaders(...ties, ...[23, 24, 25].map((line) => ({ ...pods, line })))).toEqual([
     FOR_SERVER,
-    'Query that reads the most keys from etcd: line 20, events, 1,207 keys read, 2 rows returned',
-    '  Tied with line 22',
-    'Query that scans the most objects: line 23, pods, 20,000',
-    '  Tied with lines 24, 25',
+    'Query that reads the most etcd keys:',
+    '  line 20, events, 1,207 keys read, 2 rows returned',
+    '  tied with line 22',
+    'Query that scans the most objects:',
+    '  line 23, pods, 20,000',
+    '  tied with lines 24, 25',
   ]);
 });
 
