@@ -29,8 +29,8 @@ import type { RunMarks } from './runMarks';
 
 /** Milliseconds between two writes at least. */
 const PAUSE_MS = 100;
-/** How many characters of a line fit in an editor beside the query file. */
-const VISIBLE_COLUMNS = 56;
+/** How many characters of a line fit in an editor beside the query file and the side bar, at 1,280 px. */
+const VISIBLE_COLUMNS = 48;
 
 export interface SheetParts extends Shown {
   readonly file: EditorQueryFile;

@@ -176,9 +176,8 @@ function wrongFigures(
 function expectLeadersNamed({ text }: Answer, counted: readonly Work[]): void {
   for (const name of FIGURES) {
     const [leader] = leadersOf(counted.map((work) => work[name]));
-    const verb = name === 'keys' ? 'reads' : 'scans';
-    const ranking =
-      new RegExp(`^Query that ${verb} the most.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
+    const noun = name === 'keys' ? 'keys read' : 'objects scanned';
+    const ranking = new RegExp(`^Most ${noun}.*(?:\\n  .*)*`, 'm').exec(text)?.[0] ?? '';
     const named = ranking.matchAll(/(?::\n |possibly) lines? (\d)/g);
     const mayLead = Array.from(named, ([, line]) => Number(line));
     if (leader === undefined) expect.soft(ranking).toMatch(/^$|:\n {2}possibly /);

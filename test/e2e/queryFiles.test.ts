@@ -80,8 +80,9 @@ describeVSCode(
       await lens(code, 'Run all');
       const found = await resultsSay(
         code,
-        /^Query that reads the most etcd keys:\n {2}line \d, pods, [\d,]+ keys read, 3 rows returned$/m,
+        /^ {2}line \d, pods, [\d,]+ keys read, 3 rows returned$/m,
       );
+      expect(found).toMatch(/^Most keys read from etcd:$/m);
       expect(found).toMatch(/^LINE +RESOURCE +KEYS +ROWS +REQUESTS +BYTES +QUERY$/m);
       expect(found).toMatch(/^ +8 +nodes +\d.* Nodes$/m);
       expect(found).toMatch(/^NAMESPACE +NAME +READY +STATUS /m);

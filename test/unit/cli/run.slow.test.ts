@@ -326,7 +326,7 @@ describe('a pasted script with --keep-going', () => {
     expect(said.split('\n').slice(-5)).toEqual([
       '3 queries: 2 done, 1 not run',
       '',
-      'Query that reads the most etcd keys:',
+      'Most keys read from etcd:',
       '  line 4, pods, 5 keys read, 1 row returned',
       'Not run, so not compared: line 2',
     ]);

@@ -173,9 +173,7 @@ it('prefers the version that the user gave', async () => {
   expect(text).toContain(
     'For Kubernetes 1.30 (from --kubernetes-version), assuming default settings:',
   );
-  expect(text).toContain(
-    'Query that reads the most etcd keys:\n  line 1, pods, 100 keys read, 12 rows returned',
-  );
+  expect(text).toContain('Most keys read from etcd: line 1, pods, 100 keys read, 12 rows returned');
   expect(text).toContain('no pods found in namespace default');
 });
 

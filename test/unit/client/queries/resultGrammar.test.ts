@@ -21,15 +21,15 @@ const fits = (pattern: string | undefined, line: string): boolean =>
   pattern !== undefined && new RegExp(pattern).test(line);
 
 it.each([
-  'Query that reads the most etcd keys:',
+  'Most keys read from etcd:',
   '  line 5, events, 3,855 keys read, 1 row returned',
-  'Query that reads the most etcd keys since 1.31:',
+  'Most keys read from etcd since 1.31:',
   '  line 2, pods, ~300 keys read, 2 rows returned',
-  'Query that reads the most etcd keys in 1.31 to 1.33:',
-  'Query that reads the most etcd keys:',
+  'Most keys read from etcd in 1.31 to 1.33:',
+  'Most keys read from etcd:',
   '  possibly line 3, pods, 0 or ~900 keys',
   '  or possibly line 3, pods, 0 or ~900',
-  'Query that scans the most objects since 1.34:',
+  'Most objects scanned since 1.34:',
   '  line 2, pods, 20,000',
   'In another etcd (https://10.0.0.7:2379), so not compared: line 3',
 ])('colours the line "%s"', (line) => {

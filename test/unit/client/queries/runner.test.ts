@@ -400,7 +400,7 @@ describe('all queries of a file', () => {
     const served = { ...total, servedBy: 'apiServer', bytes: 9, continue: '', kinds } as const;
     const { runner, pages } = setup(() => done({ total: served }));
     await runner.all(fileOf(request({}, { resource: '/registry/' })));
-    expect(pages[0]?.at(-1)).toContain('Not every kind was searched, so not compared: line');
+    expect(pages[0]?.at(-1)).toContain('Not every kind was searched, so not compared:\n  line');
     expect(pages[0]?.at(-1)).toMatch(/\/registry\/ +incomplete/);
   });
 
@@ -679,7 +679,7 @@ describe('all queries of a file', () => {
     expect(pages[0]?.[1]).toMatch(/^Running query 1 of 4…\n[^]* running /);
     expect(pages[0]?.at(-1)?.split('\n', 12)).toEqual([
       'For Kubernetes 1.34, assuming default settings:',
-      'Query that scans the most objects:',
+      'Most objects scanned:',
       '  line 2, pods, 240',
       '  tied with line 11',
       'Not run, so not compared: line 8',
@@ -699,6 +699,16 @@ describe('all queries of a file', () => {
     expect(server.lists).toMatchObject([{ cells: true }, { cells: true }]);
     await runner.beside({ file, index: 0 });
     expect(pages[1]?.at(-1)).toMatch(/^### first/);
+  });
+
+  it('break a long line above the table, so that it is in view beside the file', async () => {
+    const { runner, server, pages } = setup(() => done());
+    const plan = servedPlan(exactLane({ keys: 1_234_567 }));
+    server.answers['etcdList/etcdCost'] = () => ({ lists: [], plan });
+    await runner.all(fileOf(request(), null));
+    const [leading = ''] = pages[0]?.at(-1)?.split('\n\n') ?? [];
+    expect(leading).toContain('1,234,567 keys read');
+    expect(leading.split('\n').filter((line) => line.length > 48)).toEqual([]);
   });
 
   it('stop when cancelled', async () => {

@@ -115,11 +115,11 @@ it("ranks by the API server's work, and says what it did not compare", () => {
   const readsMuch = row(5, 'pods', { ...pods.plan, ...ours({ keys: 20_000 }) });
   expect(leaders(readsMuch, events, row(7, 'pods', known({ keys: 0 })), prefix, failed)).toEqual([
     FOR_SERVER,
-    'Query that reads the most etcd keys:',
+    'Most keys read from etcd:',
     '  line 1, events, ~300 keys read, 2 rows returned',
-    'Query that scans the most objects:',
+    'Most objects scanned:',
     '  line 5, pods, 20,000',
-    'Most keys among the queries that no API server serves:',
+    'Most keys, where no API server serves the list:',
     '  line 9, /app/, 900 keys read, 2 rows returned',
     'Failed, so not compared: line 12',
     'No figure, so not compared: line 7',
@@ -139,7 +139,7 @@ it('names the server and its nearest version, also after a list of every kind', 
 
 it('ranks by our run, and names no server, if none could send any of the lists', () => {
   expect(leaders(prefix)).toEqual([
-    'Query that reads the most etcd keys:',
+    'Most keys read from etcd:',
     '  line 9, /app/, 900 keys read, 2 rows returned',
   ]);
 });
@@ -154,24 +154,24 @@ it('names a leader for each range of versions that has its own', () => {
   const uncached = row(3, 'events', byVersion({ keys: 300 }, { keys: 300 }, { keys: 300 }));
   expect(leaders(walk(830), uncached)).toEqual([
     'Your Kubernetes version is unknown: set OPTION',
-    'Query that reads the most etcd keys before 1.31:',
+    'Most keys read from etcd before 1.31:',
     '  line 1, pods, 1,460 keys read, 2 rows returned',
-    'Query that reads the most etcd keys on 1.31 to 1.33:',
+    'Most keys read from etcd on 1.31 to 1.33:',
     '  line 1, pods, 830 keys read, 2 rows returned',
-    'Query that reads the most etcd keys since 1.34:',
+    'Most keys read from etcd since 1.34:',
     '  line 3, events, 300 keys read, 2 rows returned',
-    'Query that scans the most objects since 1.34:',
+    'Most objects scanned since 1.34:',
     '  line 1, pods, 2,100',
   ]);
   const named = queryCostLeaders([walk(830), uncached], '').map(({ leader }) => leader?.line);
   expect(named).toEqual([undefined, undefined, 1, undefined, 1, undefined, 3, undefined, 1]);
   expect(leaders(walk(290), uncached).slice(3, 5)).toEqual([
-    'Query that reads the most etcd keys since 1.31:',
+    'Most keys read from etcd since 1.31:',
     '  line 3, events, 300 keys read, 2 rows returned',
   ]);
 });
 
-it('fits every title, answer and condition into 56 columns, and breaks no title', () => {
+it('fits every title, answer and condition into 48 columns, and breaks no title', () => {
   const many = { keys: 1_234_567, scanned: 1_234_567 };
   const queries = [
     row(
@@ -183,15 +183,15 @@ it('fits every title, answer and condition into 56 columns, and breaks no title'
     ...[1, 2, 3, 4, 5, 6].map((n) => ({ ...failed, line: 2000 + n })),
   ];
   const whole = queryCostLeaders(queries, 'etcdList.kubernetesVersion');
-  const lines = wrapLeaders(whole, 56);
+  const lines = wrapLeaders(whole, 48);
   const texts = lines.map(({ text }) => text);
-  expect(texts.filter((text) => text.length > 56)).toEqual([]);
+  expect(texts.filter((text) => text.length > 48)).toEqual([]);
   expect(texts.filter((text) => text.endsWith(':'))).toEqual([
-    'Query that reads the most etcd keys before 1.31:',
-    'Query that reads the most etcd keys on 1.31 to 1.33:',
-    'Query that reads the most etcd keys since 1.34:',
-    'Query that scans the most objects since 1.34:',
-    'Most keys among the queries that no API server serves:',
+    'Most keys read from etcd before 1.31:',
+    'Most keys read from etcd on 1.31 to 1.33:',
+    'Most keys read from etcd since 1.34:',
+    'Most objects scanned since 1.34:',
+    'Most keys, where no API server serves the list:',
   ]);
   expect(lines.filter(({ leader }) => leader?.line === 1001).map(({ text }) => text)).toEqual([
     '  line 1001, /long/long/long/long/long/long/l…,',
@@ -202,9 +202,9 @@ it('fits every title, answer and condition into 56 columns, and breaks no title'
 it('tells a range of versions that reads no keys from one without a figure', () => {
   const cached = { keys: 0, scanned: 9 };
   expect(leaders(row(1, 'pods', byVersion(undefined, cached, cached))).slice(1, 5)).toEqual([
-    'Query that reads the most etcd keys before 1.31:',
+    'Most keys read from etcd before 1.31:',
     '  unknown',
-    'Query that reads the most etcd keys since 1.31:',
+    'Most keys read from etcd since 1.31:',
     '  none',
   ]);
 });
@@ -222,15 +222,15 @@ it('ranks the known keys, and names an either-or beside them only if it could le
   const known300 = row(1, 'events', known({ keys: 300 }));
   const walks = [300, 900, 301].map((keys, i) => row(2 + i, 'pods', eitherOr(keys)));
   expect(leaders(known300, ...walks).slice(1, 7)).toEqual([
-    'Query that reads the most etcd keys:',
+    'Most keys read from etcd:',
     '  line 1, events, 300 keys read, 2 rows returned',
     '  or possibly line 3, pods, 0 or 900 keys',
     '  or possibly line 4',
-    'Query that scans the most objects:',
+    'Most objects scanned:',
     '  line 2, pods, 9',
   ]);
   expect(leaders(pods, row(2, 'pods', eitherOr(900))).slice(1, 3)).toEqual([
-    'Query that reads the most etcd keys:',
+    'Most keys read from etcd:',
     '  possibly line 2, pods, 0 or 900 keys',
   ]);
   expect(queryCostTable([known300, row(2, 'pods', eitherOr(900))])[2]).toMatch(/ 0 or 900 +9 /);
@@ -292,7 +292,7 @@ it('does not rank a range that is wider than a factor of two', () => {
   const keys = { likely: 500, low: 100, high: 900 };
   const wide = row(2, 'events', onServer({ is: 'about', work: { servedBy: 'etcd', keys } }));
   expect(leaders(events, wide).slice(1)).toEqual([
-    'Query that reads the most etcd keys:',
+    'Most keys read from etcd:',
     '  line 1, events, ~300 keys read, 2 rows returned',
     '  or possibly line 2, events, 100 to 900 keys',
   ]);
@@ -302,10 +302,10 @@ it('names the lines that tie with a leader, and none that come close', () => {
   const ties = [1207, 1206, 1207].map((keys, i) => row(20 + i, 'events', known({ keys })));
   expect(leaders(...ties, ...[23, 24, 25].map((line) => ({ ...pods, line })))).toEqual([
     FOR_SERVER,
-    'Query that reads the most etcd keys:',
+    'Most keys read from etcd:',
     '  line 20, events, 1,207 keys read, 2 rows returned',
     '  tied with line 22',
-    'Query that scans the most objects:',
+    'Most objects scanned:',
     '  line 23, pods, 20,000',
     '  tied with lines 24, 25',
   ]);
