@@ -62,5 +62,5 @@ export function usageCauses(): string {
     `**${percent(SHARE.usual)}** for any other data`,
     `**${percent(MIN_FREE_SHARE)} of the file** for free space`,
   ]);
-  return `\`usage\` names a cause once it takes:\n\n${shares}\n\nA cause below ${megabytes(MIN_BYTES)} needs half of the data, and must not be a routine write of the control plane. A larger resource than the first cause's own comes before it, unless it is Pods. Unfinished Pods with an owner are no pile-up.\n\nOn one namespace or resource, ${causes.MIN_PILE} finished Jobs or Pods without an owner or TTL are a cause too.`;
+  return `\`usage\` reports a cause as a finding once it takes:\n\n${shares}\n\nA cause below ${megabytes(MIN_BYTES)} needs half of the data, and must not be a routine write of the control plane. A larger resource than the first cause's own comes before it, unless it is Pods. Running Pods with an owner are no pile-up.\n\nOn one namespace or resource, ${causes.MIN_PILE} finished Jobs or Pods without an owner or TTL are a cause too.`;
 }

@@ -141,7 +141,7 @@ describe.each([
   it('measures usage, and says that the history is unknown', async () => {
     const { code, stdout, stderr } = await run('usage');
     expect([code, stderr]).toEqual([0, expect.stringContaining('note: read ')]);
-    expect(stdout).toMatch(/^Nothing stands out among the current objects/m);
+    expect(stdout).toMatch(/ takes? \d+ % of the data \(/);
     expect(stdout).toMatch(/^configmaps +12 /m);
     expect(stdout).toContain('The history is unknown');
   });

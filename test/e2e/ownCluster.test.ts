@@ -206,7 +206,7 @@ kubectl get events --sort-by=.lastTimestamp
       await rowMenu(code, /^configmaps/, 'Show what fills etcd', tab);
       const page = await code.panelFrame(title);
       await page.getByText(/has 32 objects in three, with 22.4 MB of JSON/).waitFor();
-      await page.getByText(/The largest is ConfigMap three\/tile-41/).waitFor();
+      await page.getByRole('row', { name: /^configmaps three\/tile-41/ }).waitFor();
       await pictures(code, '12 resource');
 
       await cluster.api.send('POST', CONFIG_MAPS, {}, tile(99, 'green'));

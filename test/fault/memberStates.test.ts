@@ -324,7 +324,7 @@ describe.skipIf(isMissing)('three members', () => {
       for (const command of ['usage', 'overview', 'doctor']) {
         const { stdout, text } = await terminal(cluster, asked, command);
         expect(stdout).toMatch(/^(?:✕ t|T)he endpoints belong to different clusters/);
-        expect(text).not.toMatch(/Nothing stands out|members read/);
+        expect(text).not.toMatch(/members read/);
       }
       const probe = await terminal(cluster, asked, 'probe');
       expect(probe.stderr).toMatch(/^warning: the endpoints belong to different clusters/m);

@@ -9,6 +9,7 @@ import {
   type DatabaseSize,
   type UsageAction,
   type UsageReport,
+  type UsageTable,
 } from '#protocol/reports/usage';
 import { Bar } from '../report/barView';
 import { Cards, HealthLine } from '../report/cardView';
@@ -102,16 +103,25 @@ function Body({ report, send }: UsageProps): VNode {
       {tables.slice(1).map((table) => (
         <section class="part">
           <h2>{table.title}</h2>
-          {table.rows[0]?.item ? (
-            <TableView table={table} action={(row) => actionOf(row, send)} />
-          ) : (
-            <TableView table={table} keepsNote={() => true} />
-          )}
+          <ObjectTable table={table} send={send} />
         </section>
       ))}
       {!hasQuota && files}
       <Notes texts={notes} />
     </>
+  );
+}
+
+/** The table of the largest objects, whose rows open, or that of the related objects. */
+function ObjectTable({
+  table,
+  send,
+}: { readonly table: UsageTable } & Pick<UsageProps, 'send'>): VNode {
+  const firstRows = [table.firstRows ?? Infinity];
+  return table.rows[0]?.item ? (
+    <TableView table={table} firstRows={firstRows} action={(row) => actionOf(row, send)} />
+  ) : (
+    <TableView table={table} firstRows={firstRows} keepsNote={() => true} />
   );
 }
 

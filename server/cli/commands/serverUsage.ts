@@ -1,6 +1,5 @@
 /** `usage --context` and `usage --metrics`: what an API server says about its etcd. */
 import { cellText } from '#common/text/escape';
-import { lineWidth } from '#common/text/wrapText';
 import { ruleText } from '#engine/scrape/requestsInFlight';
 import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/serverUsage';
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
@@ -47,7 +46,7 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
   const steps = measureSteps(usage, plan, context);
   const report = { ...reported, verdict: [...reported.verdict, ...steps] };
   const formats = {
-    table: () => printUsage(report, verbose, lineWidth(context.rows)),
+    table: () => printUsage(report, verbose, context.rows),
     csv: () => serverUsageCsv(usage),
     json: () => serverUsageJson(usage, now),
   };

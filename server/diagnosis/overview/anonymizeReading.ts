@@ -108,6 +108,7 @@ function anonymizeText(text: string, field: string, names: Anonymizer): string {
       return text.replace(/[^/]+/g, (part) =>
         PATH_PARTS.has(part) || API_VERSION.test(part) ? part : word(part),
       );
+    case 'reporter':
     case 'writer':
       return names.program(text);
     case 'key':

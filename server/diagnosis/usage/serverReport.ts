@@ -13,7 +13,8 @@ import {
   textColumn,
   type ColumnOf,
 } from '#protocol/reportLayout/table';
-import { describeDatabase, type Top } from './etcdReport';
+import type { Top } from './chooseTables';
+import { describeDatabase } from './etcdReport';
 import { commandsNote } from './maintenance';
 import {
   briefNotes,

@@ -17,9 +17,15 @@ export interface ReportPrintOptions {
   readonly showMore?: string;
   /** The longest line, in columns. */
   readonly width?: number;
+  /** The longest row of a table, if that may be longer than a line of text. */
+  readonly tableWidth?: number;
+  /** Shows the title of a single table too. */
+  readonly needsTitle?: boolean;
+  /** Begins the later lines of a sentence of the verdict. */
+  readonly indent?: string;
 }
 
-const GAP = 2;
+export const COLUMN_GAP = 2;
 /** A name of this length always widens its column. */
 const MIN_NAME_WIDTH = 24;
 
@@ -28,11 +34,11 @@ const wrapped = (text: string, width: number, first = '', others = first): strin
 
 export function printReport(report: Report, options: ReportPrintOptions = {}): string {
   const { tables, notes } = report;
-  const { width = LINE_WIDTH } = options;
+  const { width = LINE_WIDTH, needsTitle = false } = options;
   const sections = [
     ...answerSections(report, options),
     ...(options.sections ?? []),
-    ...tables.map((table) => tableLines(table, tables.length > 1, options)),
+    ...tables.map((table) => tableLines(table, needsTitle || tables.length > 1, options)),
     notes.flatMap((note) => wrapped(note, width, '', '  ')),
   ];
   return sections
@@ -44,7 +50,7 @@ export function printReport(report: Report, options: ReportPrintOptions = {}): s
 /** Lays out a report's verdict and findings. The first paragraph has the health, the first card and the blind spots. */
 function answerSections(
   { health = [], verdict, findings, blindSpots = [] }: Report,
-  { isVerbose = false, width = LINE_WIDTH }: ReportPrintOptions,
+  { isVerbose = false, width = LINE_WIDTH, indent = '' }: ReportPrintOptions,
 ): string[][] {
   const [first, ...others] = findings.map((finding) => [
     ...cardLines(finding, width),
@@ -62,7 +68,7 @@ function answerSections(
     [
       ...healthLines(health, width),
       ...(first ?? []),
-      ...[...sentences, ...blindSpots].flatMap((sentence) => wrapped(sentence, width)),
+      ...[...sentences, ...blindSpots].flatMap((sentence) => wrapped(sentence, width, '', indent)),
     ],
     ...(isVerbose ? others : [others.flat()]),
   ];
@@ -99,7 +105,7 @@ function withLabel(lines: readonly string[], label: string, width: number): read
 
   const last = lines.at(-1) ?? '';
   const room = width - textWidth(last) - textWidth(label);
-  if (room < GAP) return [...lines, `  ${label}`];
+  if (room < COLUMN_GAP) return [...lines, `  ${label}`];
   return lines.with(-1, `${last}${' '.repeat(room)}${label}`);
 }
 
@@ -141,7 +147,7 @@ function flatten(rows: readonly Row[], indent: string): Line[] {
 function tableLines(
   table: Table,
   hasTitle: boolean,
-  { showMore, width = LINE_WIDTH }: ReportPrintOptions,
+  { showMore, width: noteWidth = LINE_WIDTH, tableWidth: width = noteWidth }: ReportPrintOptions,
 ): string[] {
   const { title, columns, rows, more } = table;
   if (rows.length === 0) return [];
@@ -151,7 +157,7 @@ function tableLines(
     ...flatten(rows, ''),
   ];
   const widths = fittingWidths(lines, columns, width);
-  const layout = { isRight: (i: number) => columns[i]?.isNumber === true, gap: GAP };
+  const layout = { isRight: (i: number) => columns[i]?.isNumber === true, gap: COLUMN_GAP };
   const aligned = (cells: readonly string[]): string => alignRow(cells, widths, layout).trimEnd();
   const isTooLong = (cells: readonly string[]): boolean => textWidth(aligned(cells)) > width;
 
@@ -172,7 +178,7 @@ function tableLines(
 
   const printed = lines.flatMap(({ cells, note }: Line) => [
     ...rowLines(cells),
-    ...(note === undefined ? [] : wrapped(note, width, '    → ', '      ')),
+    ...(note === undefined ? [] : wrapped(note, noteWidth, '    → ', '      ')),
   ]);
   const rest = `${counted(more, 'more row')}${showMore === undefined ? '' : ` (${showMore})`}`;
   return [
@@ -193,8 +199,11 @@ function fittingWidths(
 ): number[] {
   const widths = columnWidths(lines.map(({ cells }) => cells));
   const numbers = widths.filter((_, i) => columns[i]?.isNumber);
-  const room = numbers.reduce((left, width) => left - width, lineWidth - GAP * (widths.length - 1));
-  const isWide = widths.reduce((all, width) => all + width + GAP, -GAP) > lineWidth;
+  const room = numbers.reduce(
+    (left, width) => left - width,
+    lineWidth - COLUMN_GAP * (widths.length - 1),
+  );
+  const isWide = widths.reduce((all, width) => all + width + COLUMN_GAP, -COLUMN_GAP) > lineWidth;
   if (!isWide || room <= 0) return widths;
 
   const most = Math.max(MIN_NAME_WIDTH, room / Math.min(2, widths.length - numbers.length));

@@ -71,6 +71,11 @@ export interface UsageItem {
 export const rowBytes = ({ item }: Row<UsageItem>): number =>
   item === undefined ? 0 : item.bar.live + item.bar.history;
 
+export interface UsageTable extends Table<UsageItem> {
+  /** A page folds the rows after these. */
+  readonly firstRows?: number;
+}
+
 export interface DatabaseSize {
   readonly text: string;
   readonly sizeBytes: number;
@@ -98,7 +103,9 @@ export interface UsageReport extends Report {
   /** Sentences that follow all findings, since they are about none of them. */
   readonly remarks?: readonly string[];
   /** The first table has the resources. */
-  readonly tables: readonly Table<UsageItem>[];
+  readonly tables: readonly UsageTable[];
+  /** What only the longer report lists, such as `related objects`. */
+  readonly leftOut?: readonly string[];
   /** The largest and the most rewritten, with the columns of the resources. */
   readonly objects: readonly Row<UsageItem>[];
   readonly databases: readonly DatabaseSize[];

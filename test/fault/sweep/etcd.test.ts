@@ -71,7 +71,7 @@ const USAGE: Gap[] = [
     says: /keys outside the storage root could not be read/,
   },
 ];
-const REPORT = { shows: /pods/, gaps: USAGE, allClear: /Nothing stands out\./ };
+const REPORT = { shows: /pods/, gaps: USAGE };
 const HISTORY_LOST = /since revision LATEST|history is unknown|compacted/;
 const NO_SAMPLE: Gap = { request: /pods/, says: /a list could not be measured/ };
 const NO_HINT: Gap = { request: /./, says: /could not check whether/ };

@@ -146,8 +146,8 @@ describe('a damaged backup', () => {
     ['resources nodes --storage', 'no objects found'],
     ['usage -n none', 'has no current keys'],
     ['serve', 'has no Events'],
-    ['usage', /nothing stands out/i],
-    ['overview', /nothing stands out/i],
+    ['usage', / % of the data /],
+    ['overview', / % of the data /],
     ['lint -n shop', /0 errors, 0 warnings(?!, but)/],
     ['lint -n shop -o sarif', /"executionSuccessful": ?true/],
   ])('gets no all-clear from %s', async (command, allClear) => {

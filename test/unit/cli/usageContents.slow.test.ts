@@ -313,6 +313,22 @@ describe('on etcd', () => {
     expect(verdict.sentences).toContain('It has the finalizer a.example/guard.');
   });
 
+  it.each([
+    ['usage -n yard', heldBy(), heldBy(), true],
+    ['usage -n yard', {}, heldBy(), false],
+    ['usage -n yard', heldBy(), {}, false],
+    ['usage', heldBy(), heldBy(), false],
+  ])(
+    '%s says if the namespace of a deleted Pod is Terminating (%#)',
+    async (line, ofNamespace, ofPod, isSaid) => {
+      const usage = await onEtcdWith([
+        ['namespaces/yard', object('Namespace', 'yard', ofNamespace)],
+        stored(object('Pod', 'web', ofPod)),
+      ]);
+      expect((await usage.text(line)).includes('The namespace yard is Terminating.')).toBe(isSaid);
+    },
+  );
+
   it('counts the resources beyond the third whose objects are held', async () => {
     const held = ['as', 'bs', 'cs', 'ds', 'es'].flatMap((name) =>
       custom(name, heldBy('a.example/b')),

@@ -82,7 +82,7 @@ describe('what is read', () => {
     expect((await json()).exact).toBe(true);
     const { text, stderr, code } = await usage();
     expect(text).toMatch(
-      /^The namespace shop has 2 objects with \d+ B of JSON\. Nothing stands out among the objects that were measured\. .* of the data read \(/,
+      /^The namespace shop has 2 objects with \d+ B of JSON\. The ConfigMap shop\/settings takes .* of the data read \(/,
     );
     expect(text + stderr).not.toMatch(/Secrets|altogether|not fully/);
     expect(code).toBe(0);
@@ -109,20 +109,52 @@ describe('the writers of objects with one name', () => {
   it.each([
     [
       'two, if few large objects have the bytes',
-      1,
+      70,
       'bulk',
-      'bulk → drip wrote most of these objects \\(sampled\\) · These',
+      /by bulk \(2 with \S+ kB\) and drip \(300 with /,
     ],
-    ['one, if it wrote the large and the small', 1, 'drip', 'drip → These'],
-    ['one, if another wrote only a few small objects', 0, 'bulk', 'drip → These'],
-  ])('are %s', async (_, MB, manager, cell) => {
-    const objects = [...reports(300, '1', 'drip', 0), ...reports(2, '9', manager, 700 * MB)];
-    const { text } = await (await cluster(objects)).usage();
-    expect(text).toMatch(new RegExp(`named report-\\* in shop 302 \\S+ .B – ${cell} `));
+    ['one, if it wrote the large and the small', 700, 'drip', /written by drip /],
+    [
+      'two, if another wrote a few small objects',
+      0,
+      'bulk',
+      /written by drip \(300\) and bulk \(2\)/,
+    ],
+  ])('are %s', async (_, kB, manager, writers) => {
+    const objects = [...reports(300, '1', 'drip', 0), ...reports(2, '9', manager, kB)];
+    expect((await (await cluster(objects)).usage()).text).toMatch(writers);
   });
 });
 
+describe('objects that are being deleted', () => {
+  const deleted = { deletionTimestamp: '2026-01-02T03:04:05Z' };
+  const terminating = { status: 200, body: object('v1 Namespace', 'shop', undefined, deleted) };
+  const active = { status: 200, body: object('v1 Namespace', 'shop') };
+
+  it.each([
+    ['a Service', object('v1 Service', 'old', undefined, deleted), terminating, 1, true],
+    ['a Secret', secret('old', deleted), terminating, 1, true],
+    ['a Secret of an active namespace', secret('old', deleted), active, 1, false],
+    ['a Secret of a refused namespace', secret('old', deleted), FORBIDDEN, 1, false],
+    ['nothing', secret('new'), terminating, 0, false],
+  ])(
+    'are named, and only then is the Namespace read: %s',
+    async (_, added, reply, reads, isTerminating) => {
+      const override = vi.fn(answering(/^\/api\/v1\/namespaces\/shop(\?|$)/, reply));
+      const { text, code } = await (await cluster([...SMALL, added], override)).usage();
+      expect(override.mock.results.filter(({ value }) => value !== undefined)).toHaveLength(reads);
+      expect(text.includes('is being deleted.')).toBe(reads > 0);
+      expect([text.includes('The namespace shop is Terminating.'), code]).toEqual([
+        isTerminating,
+        0,
+      ]);
+    },
+  );
+});
+
 describe('Secrets', () => {
+  const server = useServer();
+
   it('have the writer of most of them, however large the metadata of the others', async () => {
     const annotated = { ...writtenBy('bulk'), annotations: { note: 'x'.repeat(20_000) } };
     const { usage, json } = await cluster([
@@ -130,7 +162,48 @@ describe('Secrets', () => {
       ...many(3, (i) => secret(`token-9${i}`, annotated)),
     ]);
     expect((await json()).families).toMatchObject([{ objects: 33, writer: 'drip' }]);
-    expect((await usage()).text).not.toMatch(/bulk|most bytes/);
+    expect((await usage()).text).toContain(
+      '33 secrets named token-* are of unknown size, written by drip (30) and bulk (3).',
+    );
+  });
+
+  it.each([
+    [
+      7,
+      /size\. 7 secrets named token-\* are of unknown size\. 6 ledgers named day-\* take 100 % of the non-Secret data read /,
+    ],
+    [
+      6,
+      /size\. 6 ledgers .* 6 secrets named token-\* are of unknown size\. Resources \(shares leave out Secrets\):/,
+    ],
+  ])('have their largest part named, and first if they are more: %i', async (count, opening) => {
+    const tokens = many(count, (i) => secret(`token-${i}`));
+    const { usage } = await cluster([...ledgers(6, 1), ...tokens, ...release('gate', 3)]);
+    const { text } = await usage();
+    expect(text).toMatch(opening);
+    expect(text).not.toContain('Helm');
+  });
+
+  it('of many small Helm releases are one part', async () => {
+    const { usage } = await cluster(['gate', 'till', 'cart'].flatMap((name) => release(name, 18)));
+    expect((await usage()).text).toContain(
+      '54 secrets of 3 Helm releases are of unknown size, written by Helm.',
+    );
+  });
+
+  it('are not folded away on the page behind the groups that have a size', async () => {
+    const maps = ['ash', 'elm', 'fir', 'oak', 'yew', 'box'].flatMap((stem) =>
+      many(3, (i) => object('v1 ConfigMap', `${stem}-${i}`)),
+    );
+    const { kubeconfig } = await cluster([...maps, ...release('gate', 3)]);
+    const client = await server.start();
+    await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+    const scope = { resource: '', namespace: 'shop' };
+    const [, families] = (
+      await client.request('etcdList/usage', { runId: 'u', isExact: false, scope })
+    ).tables;
+    expect([families?.rows.length, families?.firstRows]).toEqual([7, 6]);
+    expect(families?.rows[5]?.cells[0]?.text).toBe('secrets, Helm release gate');
   });
 
   it('have an unknown size in every format, and shares say that they leave them out', async () => {
@@ -160,7 +233,7 @@ describe('Secrets', () => {
     expect((await json()).findings).toMatchObject([
       { title: 'Helm release till in shop keeps many revisions' },
       {
-        figures: ['20 secrets of unknown size', 'mostly written by Helm (sampled)'],
+        figures: ['20 secrets of unknown size', 'written by Helm'],
         summary: 'The revisions of Helm release gate in shop are 20 secrets of unknown size.',
       },
       {
@@ -168,9 +241,7 @@ describe('Secrets', () => {
         figures: expect.arrayContaining(['100 % of the non-Secret data read (1.2 MB)']) as string[],
       },
     ]);
-    const { text } = await usage();
-    expect(text).toContain('named token-* 30 –');
-    expect(text).not.toContain('cart');
+    expect((await usage()).text).not.toContain('cart');
     expect((await usage('--top=0')).text).toContain('Helm release cart 19');
   });
 
@@ -188,10 +259,10 @@ describe('Secrets', () => {
     expect(code).toBe(expectedCode);
   });
 
-  it('are not called the largest part if they are all there is', async () => {
+  it('are a part even if they are all there is', async () => {
     const { usage } = await cluster([secret('a')]);
     expect((await usage()).text).toMatch(
-      /^The namespace shop has 1 Secret of unknown size\. Only Secrets were found/,
+      /^The namespace shop has 1 Secret of unknown size\. 1 Secret is of unknown size\./,
     );
   });
 });
@@ -256,7 +327,7 @@ describe('a kind that cannot be read', () => {
   it('keeps the size of some Secrets unknown, and not a bound', async () => {
     const secondPage = answering(/secrets\?.*continue=20/);
     const { text } = await (await cluster(release('gate', 30), secondPage)).usage('--top=0');
-    expect(text).toMatch(/secrets ≥ 20 – – – –.*Helm release gate in shop ≥ 20 – /);
+    expect(text).toMatch(/secrets ≥ 20 – – – –.*Helm release gate ≥ 20 – /);
   });
 
   it('stops a locked-out role after the everyday kinds, unless --yes is given', async () => {
@@ -309,9 +380,7 @@ describe('a token that expires', () => {
 
   it('is not mentioned if all tokens hold', async () => {
     const { usage } = await cluster(notes);
-    expect((await usage()).text + (await usage('configmaps')).text).not.toContain(
-      MIXED,
-    );
+    expect((await usage()).text + (await usage('configmaps')).text).not.toContain(MIXED);
   });
 
   it('fails its kind if the offered token is refused too', async () => {

@@ -56,13 +56,13 @@ describe('on a context', () => {
     expect(lists).toEqual(['/configmaps', '/configmaps']);
   });
 
-  it('opens with the count, the size and the largest object, and shows no history', async () => {
+  it('opens with the count, the size and the largest part, and shows no history', async () => {
     const { usage } = await cluster([...ENTRIES, configMap('south', 'atlas', 50_000)]);
-    const { text, stderr } = await usage('configmaps');
+    const { text, stderr } = await usage('configmaps --verbose');
     expect(text).toMatch(
-      /^The resource configmaps has 31 objects in 2 namespaces, with [\d.]+ kB of JSON. The largest is ConfigMap south\/atlas, with 50.1 kB./,
+      /^The resource configmaps has 31 objects in 2 namespaces, with [\d.]+ kB of JSON. .*30 configmaps in north owned by Ledger open take /,
     );
-    expect(text).toMatch(/NEWEST MAIN WRITER owned by Ledger open in north 30 .* ago/);
+    expect(text).toMatch(/NEWEST WRITTEN BY owned by Ledger open in north 30 .* ago/);
     expect(text).not.toContain('HISTORY');
     expect(stderr).toContain('read 31 objects');
   });
@@ -227,8 +227,7 @@ it("opens a resource's report with its count and size on a snapshot too", async 
   const snapshot = '--snapshot=samples/shop.db';
   const { stdout } = await runCommand(['usage', 'deployments', '-n', 'shop', snapshot]);
   expect(stdout).toMatch(
-    /The resource deployments.apps has \d+ objects? in shop, with [\d.]+ kB\./,
+    /The resource deployments.apps has \d+ objects? in shop, with [\d.]+ kB, written by \S+\./,
   );
-  expect(stdout).not.toMatch(/stands out/);
   expect((await runCommand(['usage', snapshot])).stdout).not.toContain('The resource');
 });

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { printUsage } from '#cli/usage/printUsage';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import type { UsageReport } from '#protocol/reports/usage';
+import { textCell } from '#protocol/reportLayout/table';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
 import { serverReport } from '#diagnosis/usage/serverReport';
 import { etcdUsage, resourceUsage, totals } from '#test/reports/etcdUsage';
@@ -226,6 +227,18 @@ describe.skipIf(noBrowser)('the usage page', () => {
     expect(await names(page)).toEqual(['configmaps', 'a', 'b', 'c', 'Show 2 more', mesh]);
     await page.getByRole('row', { name: 'Show 2 more' }).press('Enter');
     expect(await page.locator('tr:focus .link').innerText()).toBe('d');
+  });
+
+  it('shows the folded rows of a table of objects on request', async () => {
+    const resources = full.tables[0]!;
+    const rows = ['ash', 'elm', 'fir'].map((text) => ({ cells: [textCell(text)] }));
+    const { page } = await open({
+      ...full,
+      tables: [resources, { ...resources, title: 'Groups', rows, firstRows: 1 }],
+    });
+    const groups = page.getByRole('grid', { name: 'Groups' });
+    await groups.getByRole('row', { name: 'Show 2 more' }).click();
+    await groups.getByRole('row', { name: 'fir' }).waitFor();
   });
 
   it.each([

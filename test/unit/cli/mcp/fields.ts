@@ -59,8 +59,9 @@ export const FIELDS = {
     'largestObjects.largestField': LARGEST_FIELD,
     // `fields` has the names of the fields that change, not their values.
     mostRewritten: 'key resource namespace name writes bytes deleted writer fields revisions',
-    families: `kind name resource namespace objects bytes historyBytes deletedObjects exact writer
+    families: `kind name resource namespace objects bytes historyBytes deletedObjects exact writer writers
       involvedObject largestField withoutOwner finished`,
+    'families.writers': 'writer objects bytes partial',
     'families.largestField': LARGEST_FIELD,
     outside: 'prefix keys bytes historyBytes exact',
     health: HEALTH,

@@ -13,15 +13,15 @@ describe.each([
   ['audit', ['audit', '-'], log, /^[✕⚠] .* lists all Pods/],
   ['compare', ['compare', 'pods', '-A', '--limit=1', '--yes', snapshot], '', /ways returned/],
   ['metrics', ['metrics', scrape], '', /^[✕⚠] .*Pods/],
-  ['usage', ['usage', snapshot], '', /largest part is pods/],
+  ['usage', ['usage', snapshot], '', /38 % of the data/],
   ['usage --metrics', ['usage', '--metrics=-'], '120 pods\n30 secrets\n', /^Sizes are unknown/],
-  ['overview', ['overview', snapshot], '', /largest part is pods/],
+  ['overview', ['overview', snapshot], '', /38 % of the data/],
 ])('a report of %s that is too tall', (_, args, input, verdict) => {
   it('ends with its verdict', async () => {
     const { stdout, stderr } = await runCommand(args, { input }, terminal(6));
     const last = stderr.split('\nRepeated from above:\n')[1]?.trim() ?? '';
     expect(last).toMatch(verdict);
-    expect(stdout).toContain(last);
+    expect(stdout.replace(/\s+/g, ' ')).toContain(last.replace(/\s+/g, ' '));
   });
 
   it('repeats nothing after JSON', async () => {
@@ -37,10 +37,10 @@ it.each([
   ['a pipe', {}],
 ])('prints the verdict once in %s', async (_, output) => {
   const { stdout, stderr } = await runCommand(['usage', snapshot], {}, output);
-  expect((stdout + stderr).match(/largest part is pods/g)).toHaveLength(1);
+  expect((stdout + stderr).match(/38 % of the data/g)).toHaveLength(1);
 });
 
 it('counts the lines that a narrow terminal folds', async () => {
   const { stderr } = await runCommand(['usage', snapshot], {}, { ...terminal(60), columns: 5 });
-  expect(stderr).toContain('largest part is pods');
+  expect(stderr).toContain('38 % of the data');
 });

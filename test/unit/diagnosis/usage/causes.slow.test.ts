@@ -96,10 +96,13 @@ async function explain(status: Partial<MemberStatus> = {}, resource = '', namesp
 }
 
 describe('the first sentence', () => {
-  it('says that nothing stands out although leases are most of a small etcd', async () => {
+  it('gives no advice although leases are most of a small etcd', async () => {
     times(2000, (i) => write('leases/kube-system/scheduler', 'Lease', { pad: `${i}`.padEnd(400) }));
     const { first, remedies } = await explain();
-    expect([first, remedies]).toEqual(['Nothing stands out.', []]);
+    expect(first).toMatch(
+      /^The Lease kube-system\/scheduler takes .* mostly with old revisions\.$/,
+    );
+    expect(remedies).toEqual([]);
   });
 
   it('names a lease that really takes the space', async () => {
@@ -194,7 +197,7 @@ describe('the first sentence', () => {
         put(`/registry/secrets/team-${i % count}/${name}`, 'x'.repeat(20_000));
       });
       times(1000, (i) => put(`/registry/pods/n${i % 50}/p${i}`, 'x'.repeat(25_000)));
-      expect((await explain()).text.includes('Helm releases')).toBe(isNamed);
+      expect((await explain()).text.includes('Helm releases keep many revisions')).toBe(isNamed);
     },
   );
 
@@ -259,14 +262,16 @@ describe('the writer', () => {
     expect((await explain()).first).toMatch(/ by left and right, and only data.tick changes\.$/);
   });
 
-  it('of a family wrote most of its bytes, and huge members get their own sentence', async () => {
+  it('of a family is counted, and huge members get their own sentence', async () => {
     times(2000, (i) => writeAs('many', `a/r-${i}`, 10_000));
     times(7, (i) => writeAs('few', `a/r-${i}00x`, 900_000));
     const { verdict, families } = await explain();
     expect(verdict.sentences).toEqual([
-      expect.stringMatching(/named r-\* .* kB on average, most bytes written by many\.$/),
-      expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few\.$/),
-      'These 2,007 configmaps have no owner.',
+      expect.stringMatching(
+        /named r-\* .* kB on average, written by many \(2,000\) and few \(7\)\.$/,
+      ),
+      expect.stringMatching(/^Large objects .*: 7 configmaps .* written by few; one of them is /),
+      'These 2,007 configmaps have no ownerReferences.',
       'In the configmaps (named r-*), the field data.blob makes up about 98 % of the JSON.',
       'In the large configmaps, the field data.blob makes up about 100 % of the JSON.',
     ]);
@@ -312,7 +317,7 @@ describe('the writer', () => {
     times(4, (tick) => writeAs('helm', 'ci/dashboard', 90_000, tick));
     const { first, text } = await explain();
     expect(first).toContain('by looper');
-    expect(text).toContain('most bytes written by looper');
+    expect(text).toMatch(/such as part-\d+, rewritten by looper/);
     expect(text).toContain('Find what makes looper keep writing');
   });
 
@@ -327,7 +332,9 @@ describe('the writer', () => {
   it('of large objects is not that of the largest', async () => {
     times(9, (i) => writeAs('many', `a/large-${i}`, 800_000));
     writeAs('one', 'a/largest', 900_000);
-    expect((await explain()).first).toMatch(/ most bytes written by many\.$/);
+    expect((await explain()).first).toMatch(
+      / written by many \(9\) and one \(1\); one of them is ConfigMap a\/largest\.$/,
+    );
   });
 
   it('of a single large object is named as its writer', async () => {
@@ -364,11 +371,11 @@ it.each([
   expect((await explain()).remedies[1]?.text).toMatch(text);
 });
 
-it('keeps a report with an alarm and three causes within 33 lines', async () => {
+it('keeps a report with an alarm and three causes within 35 lines', async () => {
   for (const name of ['a', 'b', 'c']) times(30, (i) => writeMap(`${name}/state`, 200_000, i));
   const { text, verdict } = await explain({ errors: ['alarm:NOSPACE'], quotaBytes: 20_000_000n });
   expect(verdict.sentences).toHaveLength(3);
-  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(33);
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(35);
 });
 
 it('says that a narrowed report lacks deleted objects', async () => {
@@ -406,7 +413,7 @@ describe('alarms', () => {
     expect(first).toContain('left over');
     expect(remedies.map(({ text }) => text)).toEqual([
       'Allow writes again. Disarming the alarm is enough.',
-      expect.stringMatching(/^Ask the owner .* Back those up, then delete/),
+      expect.stringMatching(/^Ask the team behind .* Back those up, then delete/),
     ]);
   });
 
@@ -458,6 +465,50 @@ describe('history on a live etcd', () => {
     times(count, (i) => writeMap(`ops/dump-${i}`, after, 1));
     const { report } = await explain({}, 'configmaps');
     expect(report.total.historyBytes! / oldBytes).toBeCloseTo(1, 1);
+  });
+
+  it.each([
+    [6, 12],
+    [12, 8],
+  ])(
+    'sizes %i objects that have just grown beside %i that were always large',
+    async (grown, steady) => {
+      for (const tick of [0, 1]) {
+        times(40, (i) => writeMap(`ops/small-${i}`, 300, tick));
+        times(grown, (i) => writeMap(`ops/grown-${i}`, tick === 0 ? 300 : 150_000, tick));
+        times(steady, (i) => writeMap(`ops/steady-${i}`, 120_000, tick));
+      }
+
+      const { families } = (await explain({}, 'configmaps')).report;
+      const historyOf = (stem: string) =>
+        families.find(({ name }) => name === stem)?.historyBytes ?? 0;
+      expect(historyOf('grown-') / grown).toBeLessThan(1000);
+      expect(historyOf('steady-') / steady / 120_000).toBeCloseTo(1, 1);
+    },
+  );
+
+  it('reads the small objects first, and the large ones within its byte limit', async () => {
+    for (const tick of [0, 1]) {
+      times(40, (i) => writeMap(`ops/small-${i}`, tick === 0 ? 3000 : 300, tick));
+      times(20, (i) => writeMap(`ops/steady-${i}`, 1_000_000, tick));
+    }
+
+    const whole = reader;
+    const oldSizes: number[] = [];
+    let isInspecting = false;
+    reader = overriding(whole, {
+      range: async (request, options) => {
+        const reply = await whole.range(request, options);
+        const [kv] = request.rangeEnd ? [] : reply.kvs;
+        isInspecting ||= kv?.version === 2n;
+        if (kv && !isInspecting) oldSizes.push(kv.value.length);
+        return reply;
+      },
+    });
+    const { families } = (await explain({}, 'configmaps')).report;
+    expect(families.find(({ name }) => name === 'small-')?.historyBytes).toBeGreaterThan(120_000);
+    // One more read finds the age of the history.
+    expect(oldSizes.filter((size) => size > 1_000_000)).toHaveLength(12 + 1);
   });
 
   it('uses the late sizes of an old object that grew at once', async () => {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { describeResource } from '#diagnosis/usage/describeResource';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
 import { etcdUsage, resourceUsage, totals } from '#test/reports/etcdUsage';
 
@@ -39,8 +38,8 @@ it("does not state a resource's count from a damaged snapshot", () => {
   const sizes = { ...totals(200, 1000), large: { objects: 0, examples: 0, bytes: 0 } };
   const group = { ...sizes, huge: sizes.large, resource: 'pods', namespace: '', isOutside: false };
   const pods = etcdUsage([resourceUsage('pods', 1000)], { isNarrowed: true, groups: [group] });
-  expect(describeResource(pods)).toEqual([expect.stringContaining('pods has 200 objects')]);
-  expect(describeResource({ ...pods, isDamaged: true })).toEqual([]);
+  expect(etcdReport(pods, page).verdict[0]).toContain('pods has 200 objects');
+  expect(etcdReport({ ...pods, isDamaged: true }, page).verdict.join()).not.toContain('200');
 });
 
 it('does not take keys under other roots for history, and names members that did not answer', () => {
@@ -111,18 +110,4 @@ it.each([
 ])('says that a namespace once existed only if it left something (%#)', (resources, words) => {
   const narrowed = etcdUsage(resources, { isNarrowed: true, missingNamespace: 'shop' });
   expect(etcdReport(narrowed, page).notes).toContain(`The namespace shop ${words}.`);
-});
-
-it("says whether the largest part's share includes old revisions", () => {
-  const verdictWith = (historyBytes: number): string => {
-    const sizes = totals(200, 9000, historyBytes);
-    const none = { objects: 0, examples: 0, bytes: 0 };
-    const place = { resource: 'pods', namespace: '', isOutside: false };
-    const groups = [{ ...sizes, ...place, large: none, huge: none }];
-    const pods = etcdUsage([resourceUsage('pods', 9000, [], historyBytes)], { groups });
-    return etcdReport(pods, page).verdict.join(' ');
-  };
-
-  expect(verdictWith(1000)).toContain('including old revisions');
-  expect(verdictWith(0)).not.toContain('including old revisions');
 });

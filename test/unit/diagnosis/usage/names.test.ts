@@ -52,13 +52,13 @@ async function measure(
   for (const history of histories) totals.addHistory(history);
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: ({ isDeleted }) => Promise.resolve(isDeleted ? {} : { writer: 'kneader' }),
-    inspectExample: () => Promise.resolve(undefined),
+    inspectExample: () => Promise.resolve([]),
   });
   const resources = breakdown.groups.map(({ resource, live }) =>
     resourceUsage(resource, live.bytes),
   );
   const usage = etcdUsage(resources, { ...breakdown, history: { kind: 'exact' }, ...rest });
-  const report = etcdReport(usage, { top: undefined });
+  const report = etcdReport(usage, { top: rest.isNarrowed ? 10 : undefined });
   expectShortCards(report.findings);
   return {
     usage,
@@ -145,7 +145,6 @@ describe('the object that Events are about', () => {
     const { findings, text, json } = await measure(flood, [], oneResource);
     expect(findings[0]?.figures).toContain('mostly about Database shop/orders');
     expect(findings[0]?.summary).toContain(', mostly about Database shop/orders');
-    expect(text).toContain('(reason Retry from db-operator) is mostly about Database shop/orders.');
     expect(text).toContain('→ Mostly about Database shop/orders');
     expect(json.families).toMatchObject([{ involvedObject: 'Database shop/orders' }]);
   });
@@ -167,7 +166,7 @@ describe('the object that Events are about', () => {
     const place = new UsageTotals('/registry').places.find('/registry/events/a/b');
     expect(originOfValue(place, value)).toEqual({
       metadata: { owners: [] },
-      family: { kind: 'events', name: 'reason Rebooted' },
+      family: { kind: 'events', name: 'Rebooted', reporter: '' },
       involvedObject: 'Node n1',
     });
   });
@@ -179,7 +178,6 @@ describe('owners', () => {
 
   it('appear beside a single large object, in the terminal, in JSON and on the page', async () => {
     const { text, json, findings, usage } = await measure([atlas, small], [], oneResource);
-    expect(text).toContain('The largest is ConfigMap a/atlas, with 1.2 MB, owned by Map world.');
     expect(text).toContain('SIZE OWNER configmaps a/atlas 1.2 MB Map world configmaps a/small');
     expect(findings[0]?.figures).toContain('owned by Map world');
     expect(findings[0]?.summary).toContain('ConfigMap a/atlas, owned by Map world');

@@ -79,14 +79,11 @@ it('names what fills a full etcd in the first card, but not as the cause of a le
 });
 
 it.each([
-  [{}, /^Nothing stands out/],
-  [{ silent: ['b:1'] }, /^A member's size or alarms could not be read, and no single cause/],
-  [{ lacksAlarms: true }, /^A member's size or alarms could not be read, and no single cause/],
-  [
-    { isOutsideUnread: true },
-    /^The keys outside the storage root could not be read, and no single/,
-  ],
-])('leads with an all-clear only if no read failed: %j', (rest, lead) => {
+  [{}, /^No keys are stored here/],
+  [{ silent: ['b:1'] }, /^A member's size or alarms could not be read, and no keys/],
+  [{ lacksAlarms: true }, /^A member's size or alarms could not be read, and no keys/],
+  [{ isOutsideUnread: true }, /^The keys outside the storage root could not be read, and no keys/],
+])('leads with any read that failed: %j', (rest, lead) => {
   expect(judgeEtcd(etcdUsage([], rest)).sentences[0]).toMatch(lead);
 });
 

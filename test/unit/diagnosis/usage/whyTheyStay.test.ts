@@ -6,7 +6,6 @@ import { anonymizeReading } from '#diagnosis/overview/anonymizeReading';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { measureObject } from '#engine/sources/history/bulkField';
-import { findMainManager } from '#engine/sources/history/changes';
 import { originOfValue } from '#engine/sources/usage/cause/origins';
 import { summarizeUsage } from '#engine/sources/usage/cause/summarize';
 import { UsageTotals, type KeyHistory } from '#engine/sources/usage/cause/totals';
@@ -58,14 +57,9 @@ async function measure(
   }
 
   for (const history of histories) totals.addHistory(history);
-  const readKeys = new Set<string>();
   const breakdown = await summarizeUsage(totals, histories, {
     describeWrites: () => Promise.resolve({ writer: 'kneader' }),
-    inspectExample: ({ key }) => {
-      readKeys.add(key);
-      const object = byKey.get(key) ?? {};
-      return Promise.resolve({ author: findMainManager(object), fields: measureObject(object) });
-    },
+    inspectExample: ({ key }) => Promise.resolve(measureObject(byKey.get(key) ?? {})),
   });
   const resources = breakdown.groups.map(({ resource, live }) =>
     resourceUsage(resource, live.bytes),
@@ -76,37 +70,13 @@ async function measure(
     isNarrowed: true,
     ...rest,
   });
-  const report = etcdReport(usage, { top: undefined });
+  const report = etcdReport(usage, { top: 10 });
   expectShortCards(report.findings);
   const { findings, tables } = report;
   const titles = findings.map(({ title }) => title);
   const printed = printUsage(report).replace(/\s+/g, ' ');
-  return { usage, findings, tables, titles, printed, readKeys: [...readKeys] };
+  return { usage, findings, tables, titles, printed };
 }
-
-describe('the writer', () => {
-  const kubelet = {
-    manager: 'kubelet',
-    subresource: 'status',
-    fieldsV1: { 'f:metadata': {}, 'f:status': {} },
-  };
-  const operator = { manager: 'operator', fieldsV1: { 'f:status': {} } };
-  const maker = { manager: 'maker', fieldsV1: { 'f:spec': {} } };
-  const editor = { manager: 'editor', fieldsV1: { 'f:spec': {}, 'f:status': {} } };
-
-  it.each([
-    [[maker, kubelet], 2, 'maker'],
-    [[maker, kubelet], 4, 'kubelet'],
-    [[kubelet], 2, undefined],
-    [[operator], 2, undefined],
-    [[editor], 2, 'editor'],
-  ])('of 3 kB with %j and a status of %i kB is %s', (managedFields, statusKB, writer) => {
-    const spec = { a: text(1), b: text(1), c: text(1) };
-    expect(
-      findMainManager({ metadata: { managedFields }, spec, status: { a: text(statusKB) } }),
-    ).toBe(writer);
-  });
-});
 
 describe('finished objects', () => {
   it('get a card from 100 Jobs without an owner or a TTL, which gives no advice', async () => {
@@ -123,7 +93,7 @@ describe('finished objects', () => {
     expect(findings).toMatchObject([
       {
         title: '100 finished Jobs in yard have neither an owner nor ttlSecondsAfterFinished',
-        figures: ['90 named crate-*', 'mostly written by packer (sampled)'],
+        figures: ['90 named crate-*', 'written by packer'],
         nextStep: '',
         advice: [],
       },
@@ -200,7 +170,7 @@ describe('a pile-up', () => {
 
   it.each([
     ['running Pods with an owner', pod('Running', OWNED, 90), undefined],
-    ['running Pods without one', pod('Running', {}, 90), 'These 60 pods have no owner.'],
+    ['running Pods without one', pod('Running', {}, 90), 'These 60 pods have no ownerReferences.'],
     ['finished Pods with an owner', pod('Failed', OWNED, 90), '60 of these 60 pods have finished.'],
   ])('of %s', async (_, object, fact) => {
     const { findings } = await measure(large('pods/yard/web-', object));
@@ -239,8 +209,8 @@ describe('a pile-up', () => {
   });
 
   it.each([
-    ['dumper', 'most bytes written by dumper, most objects by packer (sampled)'],
-    ['packer', 'most bytes written by packer'],
+    ['dumper', 'written by dumper (60 with 5.4 MB) and packer (1,000 with 86.9 kB)'],
+    ['packer', 'written by packer'],
   ])('names who wrote a few large objects, %s, and who the many', async (manager, figure) => {
     const { findings } = await measure([
       ...many(1000, 'configmaps/yard/day-0', { metadata: WRITTEN }),
@@ -262,13 +232,8 @@ describe('a pile-up', () => {
 
   it('names both writers of a group with under a tenth of the data', async () => {
     expect((await measure(smallMixedGroup)).printed).toMatch(
-      /named day-\* 303 .* dumper → packer wrote most of these objects \(sampled\)/,
+      /named day-\* 303 .* dumper and others → Written by dumper \(3 with \S+ kB\) and packer \(300 /,
     );
-  });
-
-  it('reads small objects for their writer last, since the bytes to read are limited', async () => {
-    const { readKeys } = await measure(smallMixedGroup);
-    expect(readKeys.at(-1)).toContain('/day-0');
   });
 
   const jobsBy = (manager: string, count: number, stem: number, kB: number): Stored[] =>
@@ -280,24 +245,24 @@ describe('a pile-up', () => {
 
   it.each([
     [
-      'no writer',
+      'the writers of most bytes and objects',
       [
         ...jobsBy('a', 40, 1, 0),
         ...jobsBy('b', 40, 2, 0),
         ...jobsBy('c', 40, 3, 0),
         ...jobsBy('bulk', 3, 4, 20),
       ],
-      [],
+      [expect.stringMatching(/^written by bulk \(3 with .*, a \(40 with .* and others$/)],
     ],
     [
-      'the writer of most',
+      'both writers',
       [...jobsBy('drip', 90, 1, 1), ...jobsBy('bulk', 33, 2, 4)],
-      ['mostly written by drip (sampled)'],
+      [expect.stringMatching(/^written by bulk \(33 with .* and drip \(90 with /)],
     ],
   ])('of finished Jobs of unlike sizes names %s', async (_, jobs, writers) => {
     const { findings } = await measure(jobs);
     const card = findings.find(({ title }) => title.startsWith('123 finished Jobs'));
-    expect(card?.figures).toEqual(['123 named crate-*', ...writers]);
+    expect(card?.figures).toEqual(['123 named crate-*', ...(writers as string[])]);
   });
 
   it('of unfinished Jobs with an owner is still one', async () => {
@@ -318,18 +283,15 @@ describe('a pile-up', () => {
   ])('is not said to have no owner: %s', async (_, objects, rest) => {
     const { findings, printed } = await measure(objects, rest);
     expect(findings).toHaveLength(1);
-    expect(printed).not.toMatch(/no owner\b/);
+    expect(printed).not.toMatch(/These .* have no ownerReferences/);
   });
 
-  it('of 100 small objects has no owner in the table, but one of 99 is not mentioned', async () => {
-    const { tables } = await measure([
-      ...many(100, 'configmaps/yard/a-', {}),
-      ...many(99, 'configmaps/yard/b-', {}),
+  it('has short counts of its writers in the table', async () => {
+    const { printed } = await measure([
+      ...many(3, 'configmaps/yard/day-1', { metadata: WRITTEN }),
+      ...many(2, 'configmaps/yard/day-2', { metadata: { managedFields: [{ manager: 'sorter' }] } }),
     ]);
-    expect(tables[1]?.rows.map(({ note }) => note)).toEqual([
-      'These objects have no ownerReferences',
-      undefined,
-    ]);
+    expect(printed).toMatch(/ 0 B packer \(3\) and sorter \(2\) Largest/);
   });
 });
 
@@ -383,7 +345,7 @@ describe('the page', () => {
   });
 
   it.each([
-    ['page', 5, 2],
+    ['page', 7, 0],
     [3, 3, 4],
     [Infinity, 7, 0],
   ] as const)('counts the families that it leaves out, with top %s', async (top, rows, more) => {
@@ -420,17 +382,21 @@ describe('the total of the revisions', () => {
     resources.map((resource, i) => ({
       key: `/registry/${resource}/yard/pulse-${i}`,
       bytes: 1000,
-      oldWrites: 4,
+      oldWrites: 9,
       isDeleted: false,
     }));
   const totalOf = async (...resources: string[]) =>
     (await measure([], {}, histories(...resources))).printed;
 
-  it('names the resource whose objects together have over half of them', async () => {
+  it('names the most rewritten resource, from ten writes of an object', async () => {
     expect(await totalOf('pods', 'configmaps', 'configmaps')).toContain(
-      'Of that, configmaps have 67 %, such as ConfigMap yard/pulse-1, by kneader.',
+      'Of that, configmaps have 67 %, such as ConfigMap yard/pulse-1, with 10 writes by kneader.',
     );
-    expect(await totalOf('pods', 'pods', 'configmaps', 'configmaps')).not.toContain('Of that');
+    const fewer = histories('pods', 'configmaps', 'configmaps').map((each) => ({
+      ...each,
+      oldWrites: 8,
+    }));
+    expect((await measure([], {}, fewer)).printed).not.toContain('Of that');
   });
 
   it('names a prefix as the place of its keys', async () => {
@@ -438,7 +404,13 @@ describe('the total of the revisions', () => {
     expect((await measure([], {}, outside)).printed).toContain('Of that, keys below /vault/ have');
   });
 
+  it("skips the API server's key for compaction", async () => {
+    const [pod, other] = histories('pods', 'other');
+    const { printed } = await measure([], {}, [{ ...other!, key: 'compact_rev_key' }, pod!]);
+    expect(printed).toContain('Of that, pods have 50 %');
+  });
+
   it.each(['leases', 'minions', 'events', 'masterleases'])('skips %s', async (resource) => {
-    expect(await totalOf('pods', resource, resource)).not.toContain('Of that');
+    expect(await totalOf('pods', resource, resource)).toContain('Of that, pods have 33 %');
   });
 });
