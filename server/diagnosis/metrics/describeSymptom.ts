@@ -35,16 +35,16 @@ function scopeOf({ kind: fate, affected }: Symptom, { servers }: Context) {
   const subject = `${noun} ${noun === 'requests' ? 'for' : 'of'}`;
   const name = (nameOf: (resource: string) => string): string =>
     isNamed ? `${subject} ${listText(resources.map(nameOf))}` : noun;
-  return { requests, name };
+  return { requests, name, named: isNamed ? resources : [] };
 }
 
 /** Says how many requests failed or were slow. `effect` is a clause for a sentence, and `figures` are for a card. */
 export function describeSymptom(
   symptom: Symptom,
   context: Context,
-): { effect: string; figures: string[] } {
+): { effect: string; figures: string[]; named: string[] } {
   const { kind, count, meanMs, affected } = symptom;
-  const { requests, name } = scopeOf(symptom, context);
+  const { requests, name, named } = scopeOf(symptom, context);
   if (kind !== 'slow') {
     const total = countAll(requests);
 
@@ -52,7 +52,7 @@ export function describeSymptom(
     const hasTotal = total >= count && affected.some(({ traffic }) => traffic.resource !== '');
     const share = `${thousands(count)}${hasTotal ? ` of ${thousands(total)}` : ''}`;
     const figures = [`${share} ${name(kindsText)} ${outcomeText(kind, meanMs)}`];
-    return { effect: `${share} ${name(String)} ${ERROR_VERBS[kind]}`, figures };
+    return { effect: `${share} ${name(String)} ${ERROR_VERBS[kind]}`, figures, named };
   }
 
   const { calmMs } = context.diagnosis;
@@ -62,11 +62,11 @@ export function describeSymptom(
   const effect = `on average, ${symptomText(symptom, context.wording)}`;
   const meanText = (ms: number): string => `${duration(ms)} on average${usual}`;
   if (!isFrequent(above, timed)) {
-    return { effect, figures: [`affected ${name(kindsText)} took ${meanText(meanMs)}`] };
+    return { effect, figures: [`affected ${name(kindsText)} took ${meanText(meanMs)}`], named };
   }
 
   const share = `${thousands(above)} of ${thousands(timed)}`;
   const mean = meanText(sum(requests.map(({ ms }) => ms)) / timed);
   const figures = [`${share} ${name(kindsText)} took over ${bound}`, mean];
-  return { effect: `${effect}, with ${share} above ${bound}`, figures };
+  return { effect: `${effect}, with ${share} above ${bound}`, figures, named };
 }

@@ -83,6 +83,8 @@ export interface DescribedFinding extends Omit<Card, 'when'> {
   readonly resource: string;
   /** Set if the finding is about requests without a resource, and not about the whole server. */
   readonly unnamed?: UnnamedTarget;
+  /** The resources that the card's figures name. The table has a row for each. */
+  readonly named?: readonly string[];
   readonly advice: readonly string[];
   /** If a part of the server suffers: the webhook's name, `etcd` or `kube-apiserver`. */
   readonly program?: string;

@@ -20,7 +20,9 @@ export function metricsDocument(report: MetricsReport) {
     blindSpots,
     verdict: {
       headline: verdict.headline,
-      findings: verdict.findings.map(({ unnamed: _unnamed, ...rest }) => withServerIfAny(rest)),
+      findings: verdict.findings.map(({ unnamed: _unnamed, named: _named, ...rest }) =>
+        withServerIfAny(rest),
+      ),
       notes: verdict.notes,
     },
     servers: servers.map(({ name, version, dialect, startedAt, at, lines }) => ({

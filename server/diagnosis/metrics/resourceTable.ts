@@ -14,7 +14,7 @@ import {
   type ColumnOf,
 } from '#protocol/reportLayout/table';
 import { MAX_SHOWN_FINDINGS } from './findings';
-import { firstFigure, openWatchesColumn, requestRanking } from './requestTable';
+import { firstFigure, isNamed, openWatchesColumn, requestRanking } from './requestTable';
 import { allBytes, isUsed, type ResourceRow } from './resourceRows';
 import type { MetricsFinding, MetricsFindingKind } from './model';
 import type { MetricsReport } from './reportModel';
@@ -57,8 +57,9 @@ export function resourceTable(
 ): Table<ResourceItem> {
   const first = verdict.findings.slice(0, MAX_SHOWN_FINDINGS);
   const standsOut = (row: ResourceRow): boolean => first.some((one) => isAbout(one, row));
+  const isShown = (row: ResourceRow): boolean => standsOut(row) || isNamed(row, first);
   const rows =
-    top === undefined ? resources.filter(standsOut).filter(isUsed) : resources.slice(0, top);
+    top === undefined ? resources.filter(isShown).filter(isUsed) : resources.slice(0, top);
   return tableOf(rows, {
     title: 'Resources',
     columns: [...COLUMNS, ...openWatchesColumn(resources)],

@@ -156,6 +156,26 @@ apiserver_request_duration_seconds_sum{${labels}} 300
   });
 });
 
+it.each([
+  ['GET', 'Requests'],
+  ['LIST', 'Resources'],
+])('has a row for both resources that a card names, for the verb %s', (verb, title) => {
+  const series = (code: number, resource: string, count: number): string =>
+    `apiserver_request_total{code="${code}",group="",resource="${resource}",verb="${verb}"} ${count}\n`;
+  const others = ['nodes', 'services', 'events'].map((resource) => series(200, resource, 7));
+  const text = series(429, 'secrets', 50) + series(429, 'pods', 40) + others.join('');
+  const allowed = 'authorization_attempts_total{result="allowed"} 111\n';
+  const report = metricsReport([read(text + allowed)], [], options);
+  const { findings, tables } = describeMetrics(
+    report,
+    verb === 'GET' ? { top: 1, isVerbose: true } : {},
+  );
+  expect(findings[0]?.figures[0]).toContain('Secrets and Pods');
+  expect(tables[0].title).toBe(title);
+  expect(tables[0].rows.map(({ cells }) => cells[0]?.text)).toEqual(['secrets', 'pods']);
+  expect(reportJson(report)).not.toContain('"named"');
+});
+
 it('calls the reason for 429s a guess if no counter states it', () => {
   const [first] = metricsReport([read(scrapeText(busyLoads))], [], options).verdict.findings;
   expect(first).toMatchObject({ kind: 'rejected', basis: 'guessed' });
