@@ -25,6 +25,8 @@ export const SEARCH =
   /\| ?(?:[ef]?grep|rg|jq|awk|findstr|select-string|sls) .*|--contains[ =](["']).*?\1|jsonpath=.?\{.*\}/gi;
 /** What comes before a status in a sentence, and not before a count, a time such as `500s`, or an object's name. */
 const REPORTS = `${anyOf('returns? returned returning gives says gets got getting seeing with status code error http')}:? (?:an? )?`;
+/** What a log line puts before a status, whatever follows it. */
+const LABEL = anyOf('http (?:http_?)?status (?:status_?)?code responded');
 const FROM_SERVER = 'from (?:the )?(?:api|kube|k8s)\\w*';
 /** What follows a status in a sentence. A noun or a unit would make the number a count. */
 const ENDS = String.raw`(?:$|[,;!?)]|\.(?!\d)| ${anyOf('from on when while after during in for every and but')}\b)`;
@@ -65,12 +67,14 @@ export function findStatusBeside(uri: string, line: string): Status | undefined 
   const [before = '', after = ''] = line.replace(SEARCH, '').split(uri, 2);
   const text = `${before} ${after}`.toLowerCase();
   return TURNED_AWAY.find((status) => {
-    const labelled = String.raw`\b(?:http|(?:http_?)?status|(?:status[ _]?)?code)"?[=: ] ?"?${status.code}\b|\b${status.code} client error`;
-    const afterUri = String.raw`^\W{1,5}(?:${status.code}(?! ?[\w.])|${namesOf(status)}(?:$|[,.")]))`;
+    const { code } = status;
+    const labelled = String.raw`\b${LABEL}"?[=: ] ?"?${code}\b|\b${code} client error`;
+    const codeAfterUri = String.raw`^\W{1,5}${code}(?! ?[\w.])`;
+    const nameAfterUri = String.raw`(?:^\W{1,5}|: )${namesOf(status)}(?:$|[,.")])`;
     return (
       isReported(status, text) ||
       new RegExp(labelled).test(text) ||
-      new RegExp(afterUri, 'i').test(after)
+      new RegExp(`${codeAfterUri}|${nameAfterUri}`, 'i').test(after)
     );
   });
 }

@@ -105,3 +105,16 @@ describe("etcd's lines about two requests", () => {
     expect(answer(lines)).toContain('the slowest of 2 logged requests');
   });
 });
+
+it("does not join a client's lines of the same time", () => {
+  const line =
+    'I0304 08:00:00.0 1 round_trippers.go:553] GET https://192.0.2.1/api/v1/pods 200 OK in 900 milliseconds';
+  expect(answer([line, line])).toContain('the slowest of 2 such requests');
+});
+
+it.each([
+  '{"msg":"backup done","took":"3s"}',
+  '{"level":"warn","msg":"apply request took too long","to',
+])('measures no request of etcd in %s', (line) => {
+  expect(answer([line])).toBe('');
+});

@@ -16,6 +16,8 @@ describe('a status beside a path', () => {
     [`level=warn path=${PODS} status=429 try=2`, BUSY],
     [`{"log":"{\\"url\\":\\"${PODS}\\",\\"status\\":429}"}`, BUSY],
     [`heron "GET ${PODS} HTTP/1.1" 429 9`, BUSY],
+    [`GET at: https://192.0.2.1${PODS}. Message: Too Many Requests.`, BUSY],
+    [`GET ${PODS} responded 429 after 12ms`, BUSY],
     [`GET ${PODS} -> 403`, DENIED],
     [`403 Client Error: Forbidden for url: https://192.0.2.1${PODS}`, DENIED],
     [`the list of ${PODS} returned 410`, GONE],

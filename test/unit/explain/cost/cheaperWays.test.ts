@@ -182,7 +182,7 @@ describe('cheaper ways', () => {
       ],
       ['the cache would ignore the limit', asked('pods?resourceVersion=0')],
       ['a limit would make the version exact', asked('pods?resourceVersion=7')],
-      ['the list has a limit', asked('pods?limit=5000')],
+      ['the list has a limit', asked('pods?limit=30000')],
       ['it is a watch', asked('pods?watch=1')],
       ['kubectl would keep all pages', asked('pods', { isKubectl: true })],
       ['one page has all objects', asked('pods'), '1.38', { keys: 400, bytesPerKey: undefined }],
