@@ -229,7 +229,7 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
     const snapshot = join(cluster.dir, 'stuck.db');
     await compactAndSave(cluster, 1, snapshot);
     const saved = await runCommand(['lint', '--snapshot', snapshot, '-n', 'stuck']);
-    expect(saved.stderr).toContain('0 errors, 0 warnings. 2 of 2 selectors match');
+    expect(saved.stderr).toContain('0 errors, 0 warnings. 2 of 3 selectors match');
   });
 
   it('names the Service that loses its Pods once the file is applied', async () => {

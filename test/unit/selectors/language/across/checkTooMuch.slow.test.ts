@@ -323,6 +323,13 @@ describe('a ServiceMonitor with a wrong label and a wrong port', () => {
       SERVED + object('db.example/v1', 'Database', 'books', '') + BOTH,
     ],
     [
+      'only another Service is applied with it',
+      {
+        'a/a.yaml': service('till') + CART + monitor('port: metrics', '', 'app: basket'),
+        'b/b.yaml': service('cart'),
+      },
+    ],
+    [
       'the Service only shares a label',
       service('till') + CART + monitor('port: metrics', '', `${APP}, tier: front`),
     ],
