@@ -96,13 +96,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const code = workbench();
     await code.palette(`etcd LIST: ${COMMAND}`);
     await code.quickInput.getByText('Paste an error').waitFor();
-    await code.answer('WARN skipped: HTTP 429 from https://192.0.2.1/api/v1/services');
+    await code.answer('heron "GET /api/v1/services HTTP/1.1" 429 9');
     const panel = await explained(code, /Flow control rejects requests/);
-    await panel.frame
-      .locator('.explain-verdict')
-      .getByText(/Kubernetes version/)
-      .first()
-      .waitFor();
+    await panel.frame.locator('.explain-verdict .plan-note').first().waitFor();
     await pictures(code, 'status beside a path');
     expect(await panel.region('Cheaper ways').count()).toBe(0);
     await panel.frame.getByRole('button', { name: 'Dismiss' }).click();
