@@ -1,8 +1,8 @@
 /** The commands of `names.ts`, every one of them. */
 import { commands, window } from 'vscode';
 import type { Command } from '#protocol/names';
-import { showError, showWarning } from '../common/notices';
-import { offerReopen } from '../common/reopenSnapshot';
+import { showWarning } from '../common/notices';
+import { showWithRemedy } from '../common/remedies';
 import { failureOfRequest } from '../lsp/failure';
 
 /** A handler's argument comes from keybindings and links: it may be anything. */
@@ -40,7 +40,8 @@ export function registerCommands(handlers: CommandHandlers, log: { show(): void 
 
 /** Shows one sentence with buttons that help. Shows nothing if the user cancelled. */
 export async function showFailure(error: unknown, log: { show(): void }): Promise<void> {
-  const { code, sentence, replacedSnapshot } = failureOfRequest(error);
+  const failure = failureOfRequest(error);
+  const { code, sentence } = failure;
   if (code === 'cancelled') return;
 
   if (code === 'untrusted') {
@@ -49,10 +50,5 @@ export async function showFailure(error: unknown, log: { show(): void }): Promis
     return;
   }
 
-  if (replacedSnapshot !== undefined) {
-    await offerReopen(sentence, replacedSnapshot);
-    return;
-  }
-
-  if ((await showError(sentence, showLog)) === showLog) log.show();
+  if ((await showWithRemedy(failure, showLog)) === showLog) log.show();
 }

@@ -30,6 +30,7 @@ export class SourceCommands {
         // A second click must not restart a login.
         else if (!connections.isInUse(source)) await connections.ensureOpen(source);
       },
+      [commands.enterPassword]: () => this.enterPassword(),
       [commands.connectDemo]: () => settled(connections.open(DEMO.source)),
       [commands.addConnection]: () => settled(connections.add()),
       [commands.importConnection]: () => settled(connections.import()),
@@ -64,6 +65,16 @@ export class SourceCommands {
     const hasOpenedFiles = connections.contexts.opened().length > 0;
     const choice = await chooseConnection(connections.findSources(), hasOpenedFiles);
     if (choice !== undefined) await settled(connections.open(choice));
+  }
+
+  /** Connects to the open etcd again, which asks for a password that etcd no longer accepts. */
+  private async enterPassword(): Promise<void> {
+    const { status } = this.services.status;
+    if (status.state !== 'connected' || status.source.kind !== 'etcd') {
+      throw refused('That connection was closed. Connect to it again to enter its password.');
+    }
+
+    await settled(this.services.connections.open(status.source));
   }
 
   private async openSnapshot(given: unknown): Promise<void> {

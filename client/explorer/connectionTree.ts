@@ -39,7 +39,8 @@ interface StoredRead {
 const SIZED_AT_ONCE = 13;
 
 function failureNode(error: unknown): MessageNode {
-  const { sentence: text, replacedSnapshot } = failureOfRequest(error);
+  const { sentence: text, replacedSnapshot, needs } = failureOfRequest(error);
+  if (needs === 'password') return { kind: 'message', text, needsPassword: true };
   return { kind: 'message', text, ...(replacedSnapshot && { replacedSnapshot }) };
 }
 

@@ -65,6 +65,7 @@ export interface MessageNode {
   readonly failed?: SourceId;
   /** The path of the snapshot, if it must be opened again. */
   readonly replacedSnapshot?: string;
+  readonly needsPassword?: true;
   /** The rows beside it are only a part, and more are being read. */
   readonly isBusy?: true;
 }
@@ -159,6 +160,10 @@ function openState({
 
   const errors = nameErrors(members);
   if (errors !== '') return { description: errors, hasWarning: true };
+
+  // They answer, or the connection would be unreachable.
+  const doAllRefuse = members.length > 0 && members.every(({ problem }) => problem !== '');
+  if (doAllRefuse) return { description: 'refused', hasWarning: true };
 
   const versions = new Set(members.flatMap(({ version }) => version || []));
   if (versions.size === 0) return { description: 'connected' };

@@ -3,7 +3,7 @@ import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, Uri } from '
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { cellText, plainText } from '#common/text/escape';
 import { timeText } from '#common/text/time';
-import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import { ENTER_PASSWORD, REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { commands, settingIn } from '#protocol/names';
 import { CONTEXT_KIND, sourceIcon, sourceKey } from '../connections/knownSource';
 import { storedTexts } from './nodes';
@@ -102,7 +102,7 @@ export function storedItem(node: StoredNode): TreeItem {
 }
 
 export function messageItem(node: MessageNode): TreeItem {
-  const { text: sentence, failed, replacedSnapshot, isBusy } = node;
+  const { text: sentence, failed, replacedSnapshot, needsPassword, isBusy } = node;
   const text = sentence.replace(/\s+/g, ' ');
   const item = new TreeItem(text, None);
   item.tooltip = text;
@@ -112,6 +112,11 @@ export function messageItem(node: MessageNode): TreeItem {
   if (replacedSnapshot !== undefined) {
     const file = Uri.file(replacedSnapshot);
     item.command = { command: commands.openSnapshot, title: REOPEN_SNAPSHOT, arguments: [file] };
+  } else if (needsPassword) {
+    // The side bar cuts a row at its end, so the action comes first.
+    item.label = ENTER_PASSWORD;
+    item.description = text;
+    item.command = { command: commands.enterPassword, title: ENTER_PASSWORD };
   } else if (failed?.kind === 'etcd') {
     const title = 'Diagnose connection';
     item.command = { command: commands.diagnoseConnection, title, arguments: [{ source: failed }] };

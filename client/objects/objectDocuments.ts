@@ -28,7 +28,8 @@ import {
   objectUri,
 } from '#protocol/messages/storedObject';
 import { isMaskedContext } from '../commands/contextKeys';
-import { showError, showInformation, whileBusy } from '../common/notices';
+import { showInformation, whileBusy } from '../common/notices';
+import { showWithRemedy } from '../common/remedies';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
 import type { StatusStore } from '../status/statusStore';
@@ -363,7 +364,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     try {
       for (const shown of documents) await this.revealed(shown);
     } catch (error) {
-      void showError(failureOfRequest(error).sentence);
+      void showWithRemedy(failureOfRequest(error));
     }
   }
 

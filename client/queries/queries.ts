@@ -5,8 +5,8 @@ import { formDifference } from '#protocol/queries/copyForms';
 import type { RunInFile } from '#protocol/queries/queryToExplain';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
-import { showError, showProgress, showWarning } from '../common/notices';
-import { offerReopen } from '../common/reopenSnapshot';
+import { showProgress, showWarning } from '../common/notices';
+import { showWithRemedy } from '../common/remedies';
 import { copyToClipboard } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import type { Connections } from '../connections/connections';
@@ -58,8 +58,7 @@ export class Queries {
       documents,
       marks,
       panel,
-      tell: ({ sentence, replacedSnapshot }) =>
-        void (replacedSnapshot ? offerReopen(sentence, replacedSnapshot) : showError(sentence)),
+      tell: (failure) => void showWithRemedy(failure),
       warn: (text) => void showWarning(text),
       progress: (title, work) => showProgress(`etcd LIST: ${title}`, work),
       access: editorAccess(status),

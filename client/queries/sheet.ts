@@ -62,7 +62,7 @@ function failsAlone({ status, code, mustConnectAgain, replacedSnapshot }: Failur
   return status === undefined ? OWN_CODES.includes(code) : OWN_STATUSES.includes(status);
 }
 
-export type RunFailure = Pick<Failure, 'sentence' | 'replacedSnapshot'>;
+export type RunFailure = Pick<Failure, 'sentence' | 'replacedSnapshot' | 'needs'>;
 
 type StepOutcome = ContinuedOutcome | 'endsRun';
 

@@ -6,7 +6,7 @@ import { settingIn } from '#protocol/names';
 import { ReportAction, type ReportMessage, type ReportStatus } from '#protocol/reports/report';
 import { fits } from '#protocol/messages/schema';
 import { openSetting } from '../common/notices';
-import { reopenSnapshot } from '../common/reopenSnapshot';
+import { enterPassword, reopenSnapshot } from '../common/remedies';
 import { ConnectionGone } from '../connections/connectionGone';
 import { failureOfRequest } from '../lsp/failure';
 import type { StoredReading, StoredPage } from './storedPage';
@@ -70,6 +70,9 @@ export abstract class ReportSession<Report> {
         return openSetting(settingIn(this.status.text));
       case 'reopenSnapshot':
         if (this.status.replacedSnapshot) await reopenSnapshot(this.status.replacedSnapshot);
+        return this.refresh();
+      case 'enterPassword':
+        await enterPassword();
         return this.refresh();
       case 'readOther':
         return this.readOther?.(this.offered).catch((error: unknown) => this.showFailure(error));
@@ -170,9 +173,10 @@ export abstract class ReportSession<Report> {
   }
 
   private setFailure(error: unknown): void {
-    const { code, sentence, replacedSnapshot } = failureOfRequest(error);
+    const { code, sentence, replacedSnapshot, needs } = failureOfRequest(error);
     this.setStatus(code === 'cancelled' ? 'idle' : 'failed', sentence, {
       ...(replacedSnapshot && { replacedSnapshot }),
+      ...(needs === 'password' && code !== 'cancelled' && { needsPassword: true }),
       ...(error instanceof ConnectionGone && { readOther: this.offerOther(error) }),
     });
   }
@@ -200,7 +204,7 @@ export abstract class ReportSession<Report> {
   private setStatus(
     state: ReportStatus['state'],
     text: string,
-    buttons: Pick<ReportStatus, 'replacedSnapshot' | 'readOther'> = {},
+    buttons: Pick<ReportStatus, 'replacedSnapshot' | 'needsPassword' | 'readOther'> = {},
   ): void {
     const { outdatedBy } = this;
     this.status = {

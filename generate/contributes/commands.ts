@@ -72,6 +72,7 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
   probe: { title: 'Refresh connection status', palette: isConnectedContext },
   statusMenu: { title: 'Status menu', palette: false },
   toggleRangeStream: { title: 'Toggle RangeStream' },
+  enterPassword: { title: 'Enter password', palette: false },
   forgetPasswords: { title: 'Clear saved passwords' },
   showLog: { title: 'Show log', icon: 'output', menus: [inViewTitle('connections', '2_tools')] },
   openDocumentation: {

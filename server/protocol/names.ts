@@ -11,6 +11,7 @@ export const commands = {
   probe: 'etcdList.probe',
   statusMenu: 'etcdList.statusMenu',
   toggleRangeStream: 'etcdList.toggleRangeStream',
+  enterPassword: 'etcdList.enterPassword',
   forgetPasswords: 'etcdList.forgetPasswords',
   showLog: 'etcdList.showLog',
   openDocumentation: 'etcdList.openDocumentation',

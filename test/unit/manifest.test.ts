@@ -104,6 +104,7 @@ describe('package.json', () => {
       commands.followLink,
       commands.openRun,
       commands.openChange,
+      commands.enterPassword,
     ]);
     const hidden = commandPalette.filter(({ when }) => when === 'false');
     expect(hidden.filter(({ command }) => !reachable.has(command))).toEqual([]);

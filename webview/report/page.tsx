@@ -2,7 +2,7 @@
 import { render, type ComponentChildren, type FunctionComponent, type VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import { utcClock, utcDay } from '#common/text/utcTime';
-import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import { ENTER_PASSWORD, REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { settingIn } from '#protocol/names';
 import type {
   ReportAction,
@@ -141,6 +141,9 @@ export function Frame(props: FrameProps): VNode {
         )}
         {status.replacedSnapshot !== undefined && (
           <button onClick={() => send({ kind: 'reopenSnapshot' })}>{REOPEN_SNAPSHOT}</button>
+        )}
+        {status.needsPassword && (
+          <button onClick={() => send({ kind: 'enterPassword' })}>{ENTER_PASSWORD}</button>
         )}
         {status.readOther !== undefined && (
           <button onClick={() => send({ kind: 'readOther' })}>{status.readOther}</button>

@@ -67,6 +67,9 @@ export type Failure = TypeOf<typeof Failure>;
 /** The button beside a failure that has `replacedSnapshot`. */
 export const REOPEN_SNAPSHOT = 'Open snapshot again';
 
+/** The button beside a failure that `needs` a password. */
+export const ENTER_PASSWORD = 'Enter password';
+
 export type ListEnding = 'done' | 'stopped' | 'failed';
 
 export function listEnding(failure: Failure | null | undefined): ListEnding {

@@ -115,6 +115,7 @@ export interface ReportStatus {
   readonly outdatedBy?: 'reload' | 'failure';
   /** From the failure that `text` states. */
   readonly replacedSnapshot?: string;
+  readonly needsPassword?: true;
   /** If the page's connection is gone: the label of the button that reads another one. */
   readonly readOther?: string;
 }
@@ -127,6 +128,14 @@ export interface StoreMessage {
 
 /** Page to extension. Each page may add actions of its own. */
 export const ReportAction = record({
-  kind: oneOf(['ready', 'refresh', 'cancel', 'openSetting', 'reopenSnapshot', 'readOther']),
+  kind: oneOf([
+    'ready',
+    'refresh',
+    'cancel',
+    'openSetting',
+    'reopenSnapshot',
+    'enterPassword',
+    'readOther',
+  ]),
 });
 export type ReportAction = TypeOf<typeof ReportAction>;

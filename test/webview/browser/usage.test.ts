@@ -136,6 +136,20 @@ describe.skipIf(noBrowser)('the usage page', () => {
     await expect.poll(lastSent).toEqual({ kind: 'measure', list: unsized });
   });
 
+  it('offers to enter a password only after etcd has refused it', async () => {
+    const { page, lastSent } = await open(full);
+    const button = page.getByRole('button', { name: 'Enter password' });
+    expect(await button.count()).toBe(0);
+    await page.evaluate((data) => window.dispatchEvent(new MessageEvent('message', { data })), {
+      kind: 'status',
+      state: 'failed',
+      text: 'Refused.',
+      needsPassword: true,
+    });
+    await button.click();
+    await expect.poll(lastSent).toEqual({ kind: 'enterPassword' });
+  });
+
   it("opens the report of a whole namespace from that namespace's row", async () => {
     const { page, lastSent } = await open(full);
     await page.getByRole('button', { name: 'Whole namespace' }).click();

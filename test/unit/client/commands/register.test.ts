@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { showFailure } from '#client/commands/register';
 import { FailureError } from '#protocol/messages/errors';
-import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import { ENTER_PASSWORD, REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { commands as names } from '#protocol/names';
 import { commands, Uri, window } from '#test/vscode/fake';
 
@@ -17,3 +17,19 @@ it.each([
   expect(window.showErrorMessage.mock.calls).toEqual([['Replaced.', REOPEN_SNAPSHOT]]);
   expect(commands.executeCommand.mock.calls).toEqual(run);
 });
+
+it.each([
+  ['password', ENTER_PASSWORD, ENTER_PASSWORD, [[names.enterPassword]]],
+  ['password', ENTER_PASSWORD, undefined, []],
+  ['passphrase', 'Show log', undefined, []],
+] as const)(
+  'offers for a refused %s the button %s; pressed: %s',
+  async (needs, button, answer, run) => {
+    window.showErrorMessage.mockResolvedValue(answer);
+    await showFailure(new FailureError({ code: 'etcd', sentence: 'Refused.', needs }), {
+      show: vi.fn(),
+    });
+    expect(window.showErrorMessage.mock.calls).toEqual([['Refused.', button]]);
+    expect(commands.executeCommand.mock.calls).toEqual(run);
+  },
+);

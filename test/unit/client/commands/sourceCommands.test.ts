@@ -21,7 +21,7 @@ beforeEach(() => {
   window.showQuickPick.mockImplementation(async (items) => (await items).at(-1));
 });
 
-function setup(names: readonly string[] = ['prod']) {
+function setup(names: readonly string[] = ['prod'], status: object = { state: 'disconnected' }) {
   const addFile = vi.fn((path: string) =>
     names.map((name) => ({ source: contextSource(name, path), name, detail: path })),
   );
@@ -38,7 +38,7 @@ function setup(names: readonly string[] = ['prod']) {
     findSources: () => Promise.resolve([]),
   };
   const usage = { show: vi.fn() };
-  const services = { connections, usage, status: { status: { state: 'disconnected' } } };
+  const services = { connections, usage, status: { status } };
   const handlers = new SourceCommands(services as unknown as Services).handlers();
   const [open, remove] = [handlers[commands.openKubeconfig], handlers[commands.removeKubeconfig]];
   return { connections, usage, open, remove, handlers };
@@ -166,3 +166,18 @@ it('names the connection when it asks again for its endpoints', async () => {
     [{ title: 'etcd LIST: Endpoints of "prod"', prompt: 'No answer.', value: 'a:1' }],
   ]);
 });
+
+it('connects to the open etcd again to ask for its password', async () => {
+  const { connections, handlers } = setup([], connected);
+  await handlers[commands.enterPassword]();
+  expect(connections.open.mock.calls).toEqual([[connected.source]]);
+});
+
+it.each([{ state: 'disconnected' }, { ...connected, source: contextSource('prod', FILE) }])(
+  'asks for no password once the user has left that etcd: %#',
+  async (status) => {
+    const { connections, handlers } = setup([], status);
+    await expect(handlers[commands.enterPassword]()).rejects.toThrow('That connection was closed.');
+    expect(connections.open).not.toHaveBeenCalled();
+  },
+);

@@ -251,6 +251,27 @@ it('says in the tooltip of the open connection alone that it has no counts', asy
   expect(tree.getTreeItem(await first(tree)).tooltip).not.toContain('No counts');
 });
 
+it('offers to enter the password that etcd has refused', async () => {
+  const failure = { code: 'etcd', sentence: 'Refused.', needs: 'password' } as const;
+  const { tree, lsp } = setup(connected);
+  lsp.answers['etcdList/storedResources'] = () => Promise.reject(new FailureError(failure));
+  expect(tree.getTreeItem(await first(tree, await first(tree)))).toMatchObject({
+    label: 'Enter password',
+    description: 'Refused.',
+    command: { command: 'etcdList.enterPassword' },
+  });
+});
+
+it.each([
+  [['Refused.', 'Refused.'], 'refused'],
+  [['Refused.', ''], 'connected'],
+  [[], 'connected'],
+])('describes an etcd whose members have the problems %j as %s', async (problems, description) => {
+  const members = problems.map((problem, n) => ({ endpoint: `e${n}`, version: '', problem }));
+  const { tree } = setup({ ...connected, members });
+  expect(tree.getTreeItem(await first(tree))).toMatchObject({ description });
+});
+
 it('marks the row of a damaged snapshot', async () => {
   const { tree } = setup({ ...connected, damage: 'Damaged.' });
   const marked = { description: 'damaged', iconPath: { id: 'warning' } };

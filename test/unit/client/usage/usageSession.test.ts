@@ -68,6 +68,27 @@ it('offers to open a replaced snapshot again, and then measures it', async () =>
   expect(shown().slice(-2)).toEqual([usage, '']);
 });
 
+it('offers to enter a refused password, and then measures', async () => {
+  const failure = { code: 'etcd', sentence: 'Refused.', needs: 'password' } as const;
+  const { session, ensureOpen, posted, press, shown } = setup();
+  ensureOpen.mockRejectedValueOnce(new FailureError(failure));
+  await session.refresh();
+  expect(posted.at(-1)).toMatchObject({ needsPassword: true });
+  await press('enterPassword');
+  expect(commands.executeCommand.mock.calls).toEqual([['etcdList.enterPassword']]);
+  expect(shown().slice(-2)).toEqual([usage, '']);
+});
+
+it.each([
+  { code: 'cancelled', sentence: 'Not connected: password missing.', needs: 'password' },
+  { code: 'etcd', sentence: 'No answer.' },
+] as const)('offers no password after "$sentence"', async (failure) => {
+  const { session, ensureOpen, posted } = setup();
+  ensureOpen.mockRejectedValueOnce(new FailureError(failure));
+  await session.refresh();
+  expect(posted.at(-1)).not.toHaveProperty('needsPassword');
+});
+
 it('gives a page of 1.9.0 the key under which its connection opens it now', () => {
   const saved = { ...source, address: 'a' };
   const connections = {

@@ -10,6 +10,7 @@ import {
   chooseAction,
   connectAction,
   logAction,
+  passwordAction,
   reopenAction,
   settingActions,
   type Action,
@@ -65,6 +66,12 @@ function troubleOf({ trouble, status, run, tab, trusted }: PanelState): Failure 
 function remediesFor(failure: Failure, controller: ViewProps['controller']): readonly Action[] {
   if (failure.replacedSnapshot) return [reopenAction(controller, failure.replacedSnapshot)];
   if (failure.mustConnectAgain) return [chooseAction(controller)];
+
+  const { status } = controller.store.state;
+  if (failure.needs === 'password' && status.state === 'connected') {
+    return [passwordAction(controller, status.source)];
+  }
+
   return settingActions(controller, failure.sentence);
 }
 

@@ -3,7 +3,8 @@ import type { VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import type { Failure, FailureCode } from '#protocol/messages/errors';
 import type { ListQuery } from '#protocol/model';
-import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import { ENTER_PASSWORD, REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import type { SourceId } from '#protocol/connections/sources';
 import { settingIn } from '#protocol/names';
 import type { SourceChoice } from '#protocol/messages/panel';
 import type { Controller } from '../../controller';
@@ -78,10 +79,12 @@ const tryAllAction = (controller: Controller): Action => ({
   act: () => void controller.lists.tryEveryKind(),
 });
 
-/** Offers to enter a user if the list failed for lack of one. The button connects again, which asks for it. */
+/** Offers to enter the user or password that the list lacked. The button connects again, which asks for it. */
 function loginActions(controller: Controller, run: Run, { needs }: Failure): readonly Action[] {
   const { source } = run;
-  if (needs !== 'user' || !source || isElsewhere(run, controller.store.state.status)) return [];
+  if (!source || isElsewhere(run, controller.store.state.status)) return [];
+  if (needs === 'password') return [passwordAction(controller, source, true)];
+  if (needs !== 'user') return [];
   return [{ text: 'Enter a user…', act: () => void controller.connect({ source }) }];
 }
 
@@ -100,17 +103,31 @@ export function encryptionActions(controller: Controller, run: Run): readonly Ac
   return [{ text: 'Choose EncryptionConfiguration…', act: () => void ask() }];
 }
 
-/** The button that opens the file that has replaced a snapshot. */
-export function reopenAction(controller: Controller, path: string, runsAgain = false): Action {
-  const reopen = async (): Promise<void> => {
-    await controller.connect({ source: { kind: 'snapshot', id: path } });
-    if (runsAgain && controller.store.state.status.state === 'connected') {
-      controller.lists.startAgain();
-    }
-  };
-
-  return { text: REOPEN_SNAPSHOT, act: () => void reopen() };
+async function connectAgain(
+  controller: Controller,
+  source: SourceId,
+  runsAgain: boolean,
+): Promise<void> {
+  await controller.connect({ source });
+  if (runsAgain && controller.store.state.status.state === 'connected') {
+    controller.lists.startAgain();
+  }
 }
+
+/** The button that opens the file that has replaced a snapshot. */
+export const reopenAction = (controller: Controller, path: string, runsAgain = false): Action => ({
+  text: REOPEN_SNAPSHOT,
+  act: () => void connectAgain(controller, { kind: 'snapshot', id: path }, runsAgain),
+});
+
+export const passwordAction = (
+  controller: Controller,
+  source: SourceId,
+  runsAgain = false,
+): Action => ({
+  text: ENTER_PASSWORD,
+  act: () => void connectAgain(controller, source, runsAgain),
+});
 
 /** The button that opens the setting that a message names, if it names one. */
 export function settingActions(controller: Controller, message: string): readonly Action[] {

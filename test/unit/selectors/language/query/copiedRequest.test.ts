@@ -223,5 +223,9 @@ it.each([
   ['/api/v1/pods # all', '/api/v1/pods # all'],
   ["kubectl get pods -l 'app=web'", "kubectl get pods -l 'app=web'"],
 ])('takes only the request of %j as its heading', (text, heading) => {
-  expect(open(text).queries().map((query) => requestHeading(text, query))).toEqual([heading]);
+  expect(
+    open(text)
+      .queries()
+      .map((query) => requestHeading(text, query)),
+  ).toEqual([heading]);
 });

@@ -1,8 +1,8 @@
-/** The panel's button for a snapshot whose file was replaced. */
+/** The panel's buttons for a snapshot whose file was replaced, and for a password that has changed. */
 import { toChildArray, type ComponentChildren } from 'preact';
 import { beforeAll, expect, it, vi } from 'vitest';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { REOPEN_SNAPSHOT } from '#protocol/messages/failure';
+import { ENTER_PASSWORD, REOPEN_SNAPSHOT, type Failure } from '#protocol/messages/failure';
 import type { Controller } from '../../../../webview/panel/controller';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun } from '../../../../webview/panel/run/run';
@@ -52,3 +52,45 @@ it.each<[string, ConnectionStatus, number]>([
   expect(connect.mock.calls).toEqual([[{ source: { kind: 'snapshot', id: '/a.db' } }]]);
   expect(startAgain).toHaveBeenCalledTimes(lists);
 });
+
+const refused = { code: 'etcd', sentence: 'Refused.', needs: 'password' } as const;
+
+function buttonsFor(place: string, trouble: Failure, status: ConnectionStatus = data.connected()) {
+  const store = new Store({ ...initialState(), status, trouble });
+  const connect = vi.fn(() => Promise.resolve());
+  const startAgain = vi.fn();
+  const controller = { store, connect, lists: { startAgain } } as unknown as Controller;
+  const run = {
+    ...freshRun('a', emptyQuery, false),
+    source: { kind: 'etcd', id: 'prod' },
+  } as const;
+  const view =
+    place === 'the banner'
+      ? Banners({ state: store.state, controller })
+      : FailureView({ controller, run, failure: trouble });
+  return { buttons: buttonsIn(view), connect, startAgain };
+}
+
+it.each([
+  ['a failed list', 1],
+  ['the banner', 0],
+])('asks for a changed password from %s, and repeats only a list', async (place, lists) => {
+  const { buttons, connect, startAgain } = buttonsFor(place, refused);
+  expect(buttons[0]?.text).toBe(ENTER_PASSWORD);
+  buttons[0]?.act();
+  await connect.mock.results[0]?.value;
+  expect(connect.mock.calls).toEqual([[{ source: { kind: 'etcd', id: 'prod' } }]]);
+  expect(startAgain).toHaveBeenCalledTimes(lists);
+});
+
+it.each<[string, Failure, ConnectionStatus, string]>([
+  ['a failed list', { code: 'etcd', sentence: 'No answer.' }, data.connected(), 'Run again'],
+  ['a failed list', refused, data.connected('other'), 'Run again'],
+  ['the banner', { code: 'etcd', sentence: 'No answer.' }, data.connected(), 'Dismiss'],
+  ['the banner', refused, { state: 'disconnected' }, 'Dismiss'],
+])(
+  'offers no login from %s for another failure or connection: %#',
+  (place, trouble, status, first) => {
+    expect(buttonsFor(place, trouble, status).buttons[0]?.text).toBe(first);
+  },
+);
