@@ -116,6 +116,7 @@ export function messageItem(node: MessageNode): TreeItem {
     // The side bar cuts a row at its end, so the action comes first.
     item.label = ENTER_PASSWORD;
     item.description = text;
+    item.accessibilityInformation = { label: `${ENTER_PASSWORD}: ${text}` };
     item.command = { command: commands.enterPassword, title: ENTER_PASSWORD };
   } else if (failed?.kind === 'etcd') {
     const title = 'Diagnose connection';

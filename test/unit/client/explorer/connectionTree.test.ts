@@ -258,6 +258,7 @@ it('offers to enter the password that etcd has refused', async () => {
   expect(tree.getTreeItem(await first(tree, await first(tree)))).toMatchObject({
     label: 'Enter password',
     description: 'Refused.',
+    accessibilityInformation: { label: 'Enter password: Refused.' },
     command: { command: 'etcdList.enterPassword' },
   });
 });
