@@ -123,7 +123,7 @@ function makeConnections({
 function registerFeatures(services: Services, comparison: WaysComparison): Subscription[] {
   const { context, log, lsp, panel } = services;
   return [
-    ...registerCommands(commandHandlers(services), log),
+    ...registerCommands(commandHandlers(services), services),
     panel.register(),
     ...registerPages(services, comparison),
     startForSelectors(lsp),

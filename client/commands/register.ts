@@ -4,6 +4,7 @@ import type { Command } from '#protocol/names';
 import { showWarning } from '../common/notices';
 import { showWithRemedy } from '../common/remedies';
 import { failureOfRequest } from '../lsp/failure';
+import type { Services } from './services';
 
 /** A handler's argument comes from keybindings and links: it may be anything. */
 export type CommandHandlers = Readonly<
@@ -18,18 +19,21 @@ const showLog = 'Show log';
  * own `toSide:` does nothing once the walkthrough is narrower than 700 pixels.
  */
 const BESIDE = 'besideWalkthrough';
+/** The same for a command that shows the panel, which stays in its group whichever has the focus. */
+const PANEL_BESIDE = 'panelBesideWalkthrough';
 
 function focusOtherGroup(): Thenable<unknown> {
   const action = window.tabGroups.all.length > 1 ? 'focusNextGroup' : 'newGroupRight';
   return commands.executeCommand(`workbench.action.${action}`);
 }
 
-export function registerCommands(handlers: CommandHandlers, log: { show(): void }) {
+export function registerCommands(handlers: CommandHandlers, { log, panel }: Services) {
   return Object.entries(handlers).map(([id, handler]) =>
     commands.registerCommand(id, async (...given: unknown[]) => {
       try {
         if (given.includes(BESIDE)) await focusOtherGroup();
-        const [argument, more] = given.filter((each) => each !== BESIDE);
+        if (given.includes(PANEL_BESIDE)) await panel.openBesideActiveGroup();
+        const [argument, more] = given.filter((each) => each !== BESIDE && each !== PANEL_BESIDE);
         await handler(argument, more);
       } catch (error) {
         await showFailure(error, log);

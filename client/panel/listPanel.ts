@@ -32,6 +32,15 @@ export class ListPanel implements WebviewPanelSerializer {
     else this.attach(this.create());
   }
 
+  /** Opens the panel in another group than the active one, so that showing it does not cover that group. */
+  async openBesideActiveGroup(): Promise<void> {
+    const panel = this.open?.panel;
+    if (!panel) this.attach(this.create({ viewColumn: ViewColumn.Beside, preserveFocus: true }));
+    else if (panel.viewColumn === window.tabGroups.activeTabGroup.viewColumn) {
+      await this.moveBeside(panel, undefined);
+    }
+  }
+
   /** Brings the panel to the front, with the focus in the query. */
   showQuery(): void {
     this.show();

@@ -19,6 +19,8 @@ type Steps = Readonly<Record<string, Step>>;
 
 /** Asks a command to leave the walkthrough in view. */
 const BESIDE = 'besideWalkthrough';
+/** The same for a command that shows the panel. */
+const PANEL_BESIDE = 'panelBesideWalkthrough';
 
 const EXAMPLE_TOKEN =
   'eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6Mjg4MTksInN0YXJ0IjoibWVzc2FnaW5nLWRldi9mZWVkLXByb3h5LXN4ZnRiNTUycGstNnNoajRcdTAwMDAifQ';
@@ -27,7 +29,7 @@ const FIRST_STEPS: Steps = {
   list: {
     title: 'List the nginx Pods',
     text: 'etcd cannot filter by label. See what it reads for 100 Pods in the demo cluster, which needs no Kubernetes. For your own cluster, a kubeconfig is enough: see the next step.',
-    buttons: [commandLink('List pods -l app=nginx', 'runDemoList')],
+    buttons: [commandLink('List pods -l app=nginx', 'runDemoList', PANEL_BESIDE)],
     altText: 'Seven pages that double from 100 to 6,400 keys, with few matches in each',
     completionEvents: ['onContext:etcdList.hasListed'],
   },
@@ -35,7 +37,7 @@ const FIRST_STEPS: Steps = {
     title: 'Connect to your own cluster',
     text: 'A kubeconfig is enough, even with a role for one namespace. Connect to a context, press List Pods, and then See what a selector costs. Connect… also opens an etcd or a snapshot, where each request is measured. To compare several kubectl commands, paste them into a query file. The extension only reads.',
     buttons: [
-      commandLink('List resources', 'listResources'),
+      commandLink('List resources', 'listResources', PANEL_BESIDE),
       commandLink('Connect…', 'connect'),
       commandLink('New query file', 'newQueryFile', BESIDE),
     ],
@@ -46,7 +48,7 @@ const FIRST_STEPS: Steps = {
   token: {
     title: 'Read a continue token',
     text: "A page ends with a token that says where the next page starts, and at which revision. See it in the panel's Continue token tab, or hover over it in a log.",
-    buttons: [commandLink('Inspect an example', 'inspectToken', EXAMPLE_TOKEN, BESIDE)],
+    buttons: [commandLink('Inspect an example', 'inspectToken', EXAMPLE_TOKEN, PANEL_BESIDE)],
     altText:
       'A token holds the last key of its page and a revision, and expires when etcd compacts that revision',
     completionEvents: ['onCommand:etcdList.inspectToken'],
@@ -65,7 +67,9 @@ const FIRST_STEPS: Steps = {
   stream: {
     title: 'Stream a list with RangeStream',
     text: 'etcd 3.7 can send a large list in small chunks instead of one reply. The status bar shows whether your etcd supports it. The button switches from your cluster to the demo.',
-    buttons: [commandLink('List the nginx Pods without a limit', 'runDemoList', 'stream')],
+    buttons: [
+      commandLink('List the nginx Pods without a limit', 'runDemoList', 'stream', PANEL_BESIDE),
+    ],
     altText: 'The same keys as one large reply, and as a stream of small chunks',
     completionEvents: ['onStepSelected'],
   },
@@ -75,7 +79,7 @@ const DIAGNOSIS_STEPS: Steps = {
   cost: {
     title: 'Read the cost',
     text: 'Find out who answers the list of nginx Pods in an example cluster of 20,000 Pods, and what it costs there.',
-    buttons: [commandLink('Explain the list', 'explainStored')],
+    buttons: [commandLink('Explain the list', 'explainStored', PANEL_BESIDE)],
     altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
     completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],
   },
@@ -100,8 +104,13 @@ const DIAGNOSIS_STEPS: Steps = {
     title: 'Explain an error',
     text: 'Hover over an error in a log, or select it in an editor or a terminal and right-click. This needs no connection.',
     buttons: [
-      commandLink('Try an example', 'explainError', 'etcdserver: mvcc: database space exceeded'),
-      commandLink('Paste your own', 'explainError'),
+      commandLink(
+        'Try an example',
+        'explainError',
+        'etcdserver: mvcc: database space exceeded',
+        PANEL_BESIDE,
+      ),
+      commandLink('Paste your own', 'explainError', PANEL_BESIDE),
     ],
     altText: 'The error "database space exceeded" means that etcd is full',
     completionEvents: ['onCommand:etcdList.explainError'],

@@ -104,8 +104,8 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
       .getByText('0 or 12,700 keys')
       .first()
       .waitFor();
-    // The panel has covered the walkthrough.
-    await openWalkthrough(code, 'Diagnose a cluster');
+    await panel.frame.getByText(/^The counts below are an example/).waitFor();
+    expect(await steps.first().isVisible()).toBe(true);
     await until('its step ticked off', async () =>
       (await stepsDone(code)).includes('Read the cost'),
     );

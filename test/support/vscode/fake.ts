@@ -80,7 +80,11 @@ export const QuickInputButtons = { Back: { iconPath: 'back' } };
 export const window = {
   activeTextEditor: undefined as object | undefined,
   visibleTextEditors: [] as readonly object[],
-  tabGroups: { all: [] as readonly object[], onDidChangeTabs: event() },
+  tabGroups: {
+    all: [] as readonly object[],
+    activeTabGroup: { viewColumn: 1 },
+    onDidChangeTabs: event(),
+  },
   createInputBox: call(),
   createStatusBarItem: call(),
   createTerminal: vi.fn((_options: vscode.TerminalOptions) => ({ show: call(), sendText: call() })),

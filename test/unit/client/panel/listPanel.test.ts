@@ -200,6 +200,20 @@ describe('ListPanel', () => {
     expect(panel.reveal.mock.calls).toEqual([[-2], [undefined, true]]);
   });
 
+  it('opens beside the active group, and moves only out of that one', async () => {
+    const { listPanel, panel } = open(new FakeServer({}));
+    const moved = listPanel.openBesideActiveGroup();
+    panel.viewColumn = 2;
+    panel.viewState.fire(undefined);
+    await moved;
+    await listPanel.openBesideActiveGroup();
+    expect(panel.reveal.mock.calls).toEqual([[-2]]);
+
+    panel.dispose();
+    await listPanel.openBesideActiveGroup();
+    expect(places).toEqual([-1, { viewColumn: -2, preserveFocus: true }]);
+  });
+
   it('runs a query, which may ask for a password, only after the focus has returned', async () => {
     const { listPanel, panel } = open(new FakeServer({}));
     panel.ask(0, 'ready', null);
