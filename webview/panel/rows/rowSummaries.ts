@@ -13,14 +13,14 @@ const READ_DELAY_MS = 250;
 /** The user must ask for a larger object. This takes a second at 2 Mbit/s. */
 const MAX_UNASKED_BYTES = 256_000;
 
-interface Shown extends ObjectSummary {
+export interface ShownSummary extends ObjectSummary {
   readonly key?: string;
   readonly failure?: string;
   readonly isLarge?: true;
 }
 
 export class RowSummaries {
-  shown: Shown = {};
+  shown: ShownSummary = {};
   onChange: (() => void) | undefined;
   private readonly known = new WeakMap<ListRow, ObjectSummary>();
   private readonly reads: Latest<ListedObject, ObjectSummary>;
@@ -56,7 +56,7 @@ export class RowSummaries {
     this.reads.cancel();
   }
 
-  private show(shown: Shown): void {
+  private show(shown: ShownSummary): void {
     this.shown = shown;
     this.onChange?.();
   }

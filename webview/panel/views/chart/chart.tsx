@@ -1,87 +1,42 @@
 /** The chart of a run, with a bar for each page and a strip of its keys. It grows while the list runs. */
 import type { VNode } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { servedByOf } from '#protocol/costs/costPlan';
 import { chartContent, type ChartContent } from '../../chart/chartContent';
-import { BARS_HEIGHT } from '../../chart/chartLayout';
-import { isReadAtOnce, keyRangeOf } from '../../chart/keyRange';
+import { keyRangeOf, type KeyRange } from '../../chart/keyRange';
 import type { PanelState } from '../../panelState';
 import { pinToDraw } from '../../run/pinnedRun';
-import {
-  awaitsEtcdCost,
-  isElsewhere,
-  isRunning,
-  listsEveryKind,
-  requestsOf,
-  type Run,
-} from '../../run/run';
-import { selectorsOf } from '../../run/runPages';
-import { planOfRun } from '../../run/runPlan';
+import { isElsewhere, listsEveryKind, requestsOf, type Run } from '../../run/run';
 import { hidesRun } from '../../state';
-import { whyInShort } from '../../run/whyRun';
+import { chartParts, NO_PARTS, type ChartParts } from './chartParts';
 import { PageBars, useWidth } from './pageBars';
-import { KeyStrip, markItems, Strip, type LegendItem } from './strips';
+import { KeyStrip, markItems, Strip } from './strips';
 import { useMediaQuery } from '../controls/mediaQuery';
 import { focusById, type ViewProps } from '../view';
 
-/** The height of the bars below a plan of two lanes. */
-const LOW_BARS_HEIGHT = 84;
 /** The share of their height that the bars keep in a short panel, which needs the room for rows. */
 const SHORT_SHARE = 2 / 3;
 /** The most bars that keep their labels beside the strip in a panel of 860 px. */
 const FEW_BARS = 8;
 
-export function Chart({ state, controller: { store } }: ViewProps): VNode {
+export function Chart({ state, controller }: ViewProps): VNode {
   // A list of every kind has no pages of etcd to draw.
   const run = state.run && listsEveryKind(state.run) ? null : state.run;
-  const pinned = run && pinToDraw(run, state);
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
   const isShort = useMediaQuery('(max-height: 699px)');
   const isNarrow = useMediaQuery('(max-width: 519px)');
   const [isFolded = isNarrow, setFolded] = useState<boolean>();
-  const shown = useMemo(
-    () => run && chartContent(run, pinned),
-    [run && requestsOf(run), run?.phase, run?.etcdCost, pinned],
-  );
+
+  const shown = useChartContent(run, state);
   const isStripBeside = useStripBeside(shown);
-  const range = useMemo(
-    () => (run ? keyRangeOf(run) : undefined),
-    [run?.requests, run?.phase, run?.total, run?.etcdCost],
-  );
-  const isAwaited = run !== null && awaitsEtcdCost(run) && selectorsOf(run).length > 0;
-  const strip = run && range && !isReadAtOnce(range, run) ? range : undefined;
-
-  // A list without a limit is one request, so it will get no strip.
-  const awaitsStrip = isAwaited && Number(run.query.limit) > 0;
-  const { name, hasRun, height: fullHeight } = laneOfBars(run);
-  const height = isShort ? Math.round(fullHeight * SHORT_SHARE) : fullHeight;
-
-  // Without bars, a context has no pages to explain.
-  const why = run && range && (shown || !run.served) ? whyInShort(run, range) : '';
-  const hasContent = Boolean(shown ?? strip) || awaitsStrip || why !== '';
-  const caption = (
-    <span class="chart-why">
-      {name !== '' && <b>{`${name}: `}</b>}
-      {why || shown?.caption}
-    </span>
-  );
-  const marks = run && shown ? marksOf(shown, run, strip !== undefined) : [];
-  const showToken = (): void => {
-    if (run) {
-      store.dispatch({
-        type: 'tokenStep',
-        step: { listId: run.listId, index: run.tokens.length - 1 },
-      });
-    }
-
-    store.dispatch({ type: 'tab', tab: 'token' });
-    focusById('tab-token');
-  };
+  const range = useKeyRange(run);
+  const parts = run ? chartParts(run, shown, range) : NO_PARTS;
+  const { lane } = parts;
+  const height = isShort ? Math.round(lane.height * SHORT_SHARE) : lane.height;
 
   const select = (index: number): void => {
     const n = shown?.requestAt(index);
-    if (n !== undefined) store.dispatch({ type: 'request', n });
+    if (n !== undefined) controller.store.dispatch({ type: 'request', n });
   };
 
   const bars = useMemo(
@@ -95,56 +50,115 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
       ),
     [shown, width, height],
   );
+
   const classes = ['chart-box'];
   if (isStripBeside) classes.push('side-by-side');
   if (isFolded && shown) classes.push('folded');
-  if (shown && !hasRun) classes.push('would');
+  if (shown && !lane.hasRun) classes.push('would');
   if (isOfOtherConnection(state)) classes.push('elsewhere');
   return (
     <section
       class={classes.join(' ')}
       aria-label={shown ? 'Page sizes' : 'Keys'}
-      hidden={!hasContent || hidesRun(state)}
+      hidden={!parts.hasContent || hidesRun(state)}
     >
-      <div class="chart-head">
-        {!shown && why !== '' && <p>{caption}</p>}
-        <button
-          type="button"
-          class="menu-button chart-fold"
-          hidden={!shown}
-          aria-expanded={!isFolded}
-          onClick={() => setFolded(!isFolded)}
-        >
-          {shown && caption}
-          <span class="chevron" aria-hidden="true" />
-        </button>
-        {shown && <p class="chart-sizes">{shown.line}</p>}
-      </div>
+      <ChartHead shown={shown} parts={parts} isFolded={isFolded} onFold={setFolded} />
       <div ref={box} class="chart-room" />
       <div class="chart-parts">
         <div class="chart-bars" hidden={!shown}>
           {width > 0 && bars}
         </div>
         <div class="strips">
-          {run && strip && <KeyStrip run={run} range={strip} marks={marks} onToken={showToken} />}
-          {awaitsStrip && (
-            <Strip title="keys" parts={[{ kind: 'open', size: 1, label: 'end unknown' }]}>
-              Reading…
-            </Strip>
-          )}
-          {!strip && !awaitsStrip && shown && (
-            <ul class="strip-labels" aria-hidden="true">
-              {markItems(marks)}
-            </ul>
-          )}
+          {run && <Strips run={run} shown={shown} parts={parts} controller={controller} />}
         </div>
       </div>
     </section>
   );
 }
 
+interface PartsProps {
+  readonly shown: ChartContent | undefined;
+  readonly parts: ChartParts;
+}
+
+interface HeadProps extends PartsProps {
+  readonly isFolded: boolean;
+  readonly onFold: (isFolded: boolean) => void;
+}
+
+/** The caption. If there are bars, it is the button that folds them. */
+function ChartHead({ shown, parts: { lane, why }, isFolded, onFold }: HeadProps): VNode {
+  const caption = (
+    <span class="chart-why">
+      {lane.name !== '' && <b>{`${lane.name}: `}</b>}
+      {why || shown?.caption}
+    </span>
+  );
+  return (
+    <div class="chart-head">
+      {!shown && why !== '' && <p>{caption}</p>}
+      <button
+        type="button"
+        class="menu-button chart-fold"
+        hidden={!shown}
+        aria-expanded={!isFolded}
+        onClick={() => onFold(!isFolded)}
+      >
+        {shown && caption}
+        <span class="chevron" aria-hidden="true" />
+      </button>
+      {shown && <p class="chart-sizes">{shown.line}</p>}
+    </div>
+  );
+}
+
+type StripsProps = PartsProps & Pick<ViewProps, 'controller'> & { readonly run: Run };
+
+/** The strip of keys, or its placeholder, or else only the legend of the bars. */
+function Strips({ run, shown, parts, controller: { store } }: StripsProps): VNode {
+  const { strip, awaitsStrip, marks } = parts;
+  const showToken = (): void => {
+    const step = { listId: run.listId, index: run.tokens.length - 1 };
+    store.dispatch({ type: 'tokenStep', step });
+    store.dispatch({ type: 'tab', tab: 'token' });
+    focusById('tab-token');
+  };
+
+  return (
+    <>
+      {strip && <KeyStrip run={run} range={strip} marks={marks} onToken={showToken} />}
+      {awaitsStrip && (
+        <Strip title="keys" parts={[{ kind: 'open', size: 1, label: 'end unknown' }]}>
+          Reading…
+        </Strip>
+      )}
+      {!strip && !awaitsStrip && shown && (
+        <ul class="strip-labels" aria-hidden="true">
+          {markItems(marks)}
+        </ul>
+      )}
+    </>
+  );
+}
+
+/** The run's bars and their texts. Undefined if it needs none. */
+function useChartContent(run: Run | null, state: PanelState): ChartContent | undefined {
+  const pinned = run && pinToDraw(run, state);
+  return useMemo(
+    () => (run ? chartContent(run, pinned) : undefined),
+    [run && requestsOf(run), run?.phase, run?.etcdCost, pinned],
+  );
+}
+
+function useKeyRange(run: Run | null): KeyRange | undefined {
+  return useMemo(
+    () => (run ? keyRangeOf(run) : undefined),
+    [run?.requests, run?.phase, run?.total, run?.etcdCost],
+  );
+}
+
 /** Whether the strip of keys goes beside the bars, and not below them. */
-function useStripBeside(shown: ChartContent | null | undefined): boolean {
+function useStripBeside(shown: ChartContent | undefined): boolean {
   // A window of 1,400 px leaves about this much beside the side bar.
   const isWide = useMediaQuery('(min-width: 1020px)');
   const needsRows = useMediaQuery('(min-width: 860px) and (max-height: 699px)');
@@ -158,44 +172,4 @@ function useStripBeside(shown: ChartContent | null | undefined): boolean {
 function isOfOtherConnection({ run, status }: PanelState): boolean {
   if (!run) return false;
   return status.state === 'connecting' ? status.name !== run.connection : isElsewhere(run, status);
-}
-
-interface LaneOfBars {
-  /** Empty if the plan has only this lane. */
-  readonly name: string;
-  readonly hasRun: boolean;
-  readonly height: number;
-}
-
-/** The lane of the plan that the bars belong to. */
-function laneOfBars(run: Run | null): LaneOfBars {
-  const plan = run && planOfRun(run);
-  const hasTwoLanes = plan?.yours !== undefined && plan.uncached !== undefined;
-  const height = hasTwoLanes ? LOW_BARS_HEIGHT : BARS_HEIGHT;
-  if (!run?.served) return { name: hasTwoLanes ? 'This run' : '', hasRun: true, height };
-
-  // During Next page, the bars are still those of the earlier pages.
-  const { etcdCost } = run;
-  const hasRun = !etcdCost || servedByOf((etcdCost.plan ?? plan)?.yours?.lane) === 'etcd';
-  return { name: hasRun ? '' : 'Without a cache', hasRun, height };
-}
-
-/** The legend's items for the chart's bars, without those that the key range's legend already has. */
-function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): LegendItem[] {
-  const { hasMatches, pages, pinned = [], clientPages = [] } = drawing;
-  const marks: LegendItem[] = [];
-  const add = (kind: string, label: string): number => marks.push({ kind, label });
-  if (!hasStrip) add('fetched', 'fetched');
-  if (!hasStrip && pages.some(({ unused = 0 }) => unused > 0)) add('unused', 'not checked');
-  if (hasMatches) add('matched', 'matched');
-  if (pinned.length > 0) add('outline', 'pinned run');
-  if (clientPages.includes(2)) add('page-start', 'next LIST starts');
-
-  // Each pending request is an outline, so the item would flicker while the list runs.
-  const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);
-  if (isPending || pages.some(({ asked, keys }) => asked > keys)) {
-    add('asked', 'asked for, not received');
-  }
-
-  return marks;
 }

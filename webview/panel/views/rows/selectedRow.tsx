@@ -4,9 +4,10 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import { bytesText, thousands } from '#common/text/numbers';
 import { timeWithSeconds } from '#common/text/time';
 import { linkTitles, type LinkName } from '#protocol/messages/links';
-import type { SeenChange } from '#protocol/model';
+import type { ListRow, SeenChange } from '#protocol/model';
 import { queryText } from '#protocol/wording/queryText';
 import { columnText, isPlainValue } from '#protocol/rows/columns';
+import type { ShownSummary } from '../../rows/rowSummaries';
 import { isElsewhere, isRunning } from '../../run/run';
 import type { Grid } from './grid';
 import type { ViewProps } from '../view';
@@ -23,93 +24,132 @@ function changeTitle({ at, isStated, count }: SeenChange): string {
   return count === 1 ? time : `${time} (last of ${thousands(count)})`;
 }
 
-export function SelectedRow(props: ViewProps & { readonly grid: Grid }): VNode | null {
-  const { state, controller, grid } = props;
-  const { trail } = controller;
-  const { summaries } = controller.rows;
-  const { run, status, tab } = state;
-  const { activeRow } = grid.keys;
-  const canRead = run !== null && status.state === 'connected' && !isElsewhere(run, status);
-  const row = canRead && activeRow && !isPlainValue(activeRow) ? activeRow : undefined;
-  const [, renderAgain] = useState({});
-  summaries.onChange = () => renderAgain({});
+type GridProps = ViewProps & { readonly grid: Grid };
 
-  // Read nothing while a list runs, so that it has the network connection to itself.
-  const wanted = tab === 'rows' && !isRunning(run) ? row : undefined;
-  useLayoutEffect(() => {
-    if (wanted) controller.rows.summarize(wanted);
-    return () => summaries.cancel();
-  }, [wanted]);
-  const shown = row && row.key === summaries.shown.key ? summaries.shown : {};
-  const { links = {}, problems = [] } = shown;
+export function SelectedRow(props: GridProps): VNode | null {
+  const { grid } = props;
+  const { activeRow } = grid.keys;
+  const row = readableRow(props);
+  const summary = useSummary(props, row);
+  const problems = summary.problems ?? [];
   const changes = activeRow?.changes ?? [];
-  const lines = changes.length + problems.length;
+  const hasLines = changes.length + problems.length > 0;
 
   // These lines take their room from the grid, whose last row may be the selected one.
   useLayoutEffect(() => {
-    if (lines > 0) grid.element.querySelector('.row.active')?.scrollIntoView({ block: 'nearest' });
+    if (hasLines) grid.element.querySelector('.row.active')?.scrollIntoView({ block: 'nearest' });
   }, [problems.length, changes.length > 0]);
   if (grid.model.rowCount === 0 || grid.model.rows.every(isPlainValue)) return null;
 
-  const message = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
-  const buttons = (Object.keys(linkTitles) as LinkName[]).flatMap((name) => {
-    const link = links[name];
-    if (!row || !link || 'whyNot' in link) return [];
-
-    const title =
-      'query' in link ? queryText(trail.linked(link.query)) : 'Lists Jobs, and then their Pods';
-    return linkButton(linkTitles[name], title, () => {
-      grid.element.focus({ preventScroll: true });
-      if ('query' in link) trail.followLink(name, links);
-      else void controller.rows.followLink(name, row);
-    });
-  });
-  const read = (): void => {
-    grid.element.focus({ preventScroll: true });
-    if (row) controller.rows.summarize(row, true);
-  };
-
+  const column = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
+  const message = column && activeRow ? columnText(column, activeRow, 0) : undefined;
   return (
     <div
-      class={`selected-row${message ? ' with-message' : ''}`}
+      class={`selected-row${column ? ' with-message' : ''}`}
       role="group"
       aria-label="Selected row"
       style={{ '--rows': grid.model.length + 1 }}
     >
       <div class="row-links">
         {!activeRow && (
-          <span class="heard">{`Select a row to see its ${message ? 'message' : 'links and problems'}.`}</span>
+          <span class="heard">{`Select a row to see its ${column ? 'message' : 'links and problems'}.`}</span>
         )}
-        {buttons}
-        {row &&
-          shown.isLarge &&
-          linkButton('Show links and problems', `Reads ${bytesText(row.size)}`, read)}
-        {shown.failure !== undefined && linkButton('Read again', 'Read the object again', read)}
+        {row && <RowButtons {...props} row={row} summary={summary} />}
       </div>
       <div
         class="row-words"
         aria-live="polite"
-        tabIndex={lines > 0 || (message && activeRow) ? 0 : undefined}
+        tabIndex={hasLines || message !== undefined ? 0 : undefined}
       >
-        {shown.failure !== undefined && <p class="quiet">{shown.failure}</p>}
-        {message && activeRow && <p class="row-message">{columnText(message, activeRow, 0)}</p>}
-        {problems.map(({ subject, text }) => (
-          <p>
-            <b>{subject}</b> {text !== '' && <q>{text}</q>}
-          </p>
-        ))}
-        {/* A screen reader would never catch up with an update loop. */}
-        {changes.map((change) => (
-          <p class="row-change" aria-live="off">
-            <b>{changeTitle(change)}</b> {change.text}
-          </p>
-        ))}
-        {shown.isCompacted && (
-          <p class="quiet">
-            The row's revision is compacted: its links and problems are of the latest state.
-          </p>
-        )}
+        <RowWords summary={summary} message={message} changes={changes} />
       </div>
     </div>
+  );
+}
+
+/** The selected row, if it is an object that the open connection can read. */
+function readableRow({ state: { run, status }, grid }: GridProps): ListRow | undefined {
+  const { activeRow } = grid.keys;
+  const canRead = run !== null && status.state === 'connected' && !isElsewhere(run, status);
+  return canRead && activeRow && !isPlainValue(activeRow) ? activeRow : undefined;
+}
+
+/** Reads the row's links and problems. The summary is empty until they arrive. */
+function useSummary({ state, controller: { rows } }: ViewProps, row: ListRow | undefined): ShownSummary {
+  const { summaries } = rows;
+  const [, renderAgain] = useState({});
+  summaries.onChange = () => renderAgain({});
+
+  // Read nothing while a list runs, so that it has the network connection to itself.
+  const wanted = state.tab === 'rows' && !isRunning(state.run) ? row : undefined;
+  useLayoutEffect(() => {
+    if (wanted) rows.summarize(wanted);
+    return () => summaries.cancel();
+  }, [wanted]);
+  return row && row.key === summaries.shown.key ? summaries.shown : {};
+}
+
+type ButtonsProps = GridProps & { readonly row: ListRow; readonly summary: ShownSummary };
+
+/** A button for each of the row's links, or one that reads them. */
+function RowButtons({ controller: { trail, rows }, grid, row, summary }: ButtonsProps): VNode {
+  const { links = {}, isLarge, failure } = summary;
+  const buttons = (Object.keys(linkTitles) as LinkName[]).flatMap((name) => {
+    const link = links[name];
+    if (!link || 'whyNot' in link) return [];
+
+    const title =
+      'query' in link ? queryText(trail.linked(link.query)) : 'Lists Jobs, and then their Pods';
+    return linkButton(linkTitles[name], title, () => {
+      grid.element.focus({ preventScroll: true });
+      if ('query' in link) trail.followLink(name, links);
+      else void rows.followLink(name, row);
+    });
+  });
+  const read = (): void => {
+    grid.element.focus({ preventScroll: true });
+    rows.summarize(row, true);
+  };
+
+  return (
+    <>
+      {buttons}
+      {isLarge && linkButton('Show links and problems', `Reads ${bytesText(row.size)}`, read)}
+      {failure !== undefined && linkButton('Read again', 'Read the object again', read)}
+    </>
+  );
+}
+
+interface WordsProps {
+  readonly summary: ShownSummary;
+  /** The row's cell in the column MESSAGE, as for an Event. */
+  readonly message: string | undefined;
+  readonly changes: readonly SeenChange[];
+}
+
+/** What the object says is wrong with it, and what a watch saw change. */
+function RowWords({ summary, message, changes }: WordsProps): VNode {
+  const { problems = [], failure, isCompacted } = summary;
+  return (
+    <>
+      {failure !== undefined && <p class="quiet">{failure}</p>}
+      {message !== undefined && <p class="row-message">{message}</p>}
+      {problems.map(({ subject, text }) => (
+        <p>
+          <b>{subject}</b> {text !== '' && <q>{text}</q>}
+        </p>
+      ))}
+      {/* A screen reader would never catch up with an update loop. */}
+      {changes.map((change) => (
+        <p class="row-change" aria-live="off">
+          <b>{changeTitle(change)}</b> {change.text}
+        </p>
+      ))}
+      {isCompacted && (
+        <p class="quiet">
+          The row's revision is compacted: its links and problems are of the latest state.
+        </p>
+      )}
+    </>
   );
 }
