@@ -78,90 +78,40 @@ export async function findObjects(
   const finder = new StateFinder(etcd, timeline, await timeline.window());
   const latest = Number(query.revision ?? 0) || finder.window.latest;
   await timeline.checkRevision(latest);
-  const selection = await select(finder, { ...scope, isChosen: !!query.revision }, latest);
+  const isChosen = Boolean(query.revision);
+  const selection = await select(finder, { ...scope, isChosen }, latest);
   const { states, reason, revision, own, current = [], earlierPath, otherRoots = [] } = selection;
   const upTo = revision ?? latest;
 
-  const found = new Map<RawKey, FoundObject>();
-  const foundStates = new Map<RawKey, State>();
-  const add = (state: State | undefined, why: FoundObject['reason'] = 'brought'): void => {
-    if (state === undefined || found.has(rawKey(state.kv))) return;
+  const found = createFoundSet(finder, named);
+  for (const state of states) found.add(state, reason);
+  noteStoredVersion([...found.objects.values()], named?.form.apiVersion, options);
 
-    const key = rawKey(state.kv);
-    const object = {
-      ...finder.nameOf(key),
-      ...finder.read(state.kv, why === 'brought' ? undefined : named),
-      reason: why,
-      revision: state.revision,
-    };
-    found.set(key, object);
-    foundStates.set(key, state);
-    if (state.isCompacted && !whyLeftOut(object)) finder.noteGap('compacted', key);
-  };
-
-  for (const state of states) add(state, reason);
-  noteStoredVersion([...found.values()], named?.form.apiVersion, options);
   const searches: Deletions[] = earlierPath ? [await timeline.deletions(earlierPath, upTo)] : [];
-  const claimsPath = keyOf(finder, CLAIMS, scope.namespace && `${scope.namespace}/`);
-  const namespaces = new Map<string, number>();
-  const printed: FoundObject[] = [];
-  await preloadVolumes(finder, [...found.values()]);
+  const storage = await addStorage(finder, found, scope.namespace, upTo);
+  searches.push(...storage.searches);
+  const deletedNamespaces = await addNamespaces(finder, found, storage.namespaces, scope);
 
-  // The loop also visits what it adds, so a workload's claims bring their volumes.
-  for (const object of found.values()) {
-    if (whyLeftOut(object)) continue;
-
-    if (object.namespace !== '') namespaces.set(object.namespace, object.revision);
-    if (object.isCustom) continue;
-
-    if (object.value) printed.push(object);
-    if (object.resource === CLAIMS) {
-      add(await findVolume(finder, object));
-    } else if (object.reason !== 'namespace') {
-      const { claims, ...deletions } = await findClaims(finder, object, upTo, claimsPath);
-      for (const claim of claims) add(claim);
-      searches.push(deletions);
-    }
-  }
-
-  const deletedNamespaces: string[] = [];
-  for (const [name, seenAt] of namespaces) {
-    const { isDeleted, state } = await findDeletedNamespace(finder, name, seenAt);
-    if (isDeleted) deletedNamespaces.push(name);
-    add(state);
-  }
-
-  const isEmptyResource = target !== undefined && found.size === 0 && scope.namespace !== '';
-  if (isEmptyResource && (await lacksNamespace(finder, scope.namespace))) {
-    deletedNamespaces.push(scope.namespace);
-  }
-
-  const earlier = await findEarlierDeletions(finder, searches, foundStates, own);
-  const [first] = found.values();
-  const otherDeletions =
-    reason === 'object' && first?.namespace
-      ? await findOtherDeletions(finder, first, found, earlier.deletedEarlier)
-      : undefined;
+  const earlier = await findEarlierDeletions(finder, searches, found.states, own);
   const single = reason === 'object' ? states[0] : undefined;
-  const isChosen = Boolean(query.revision);
-  const superseded = single && isChosen ? await findSuperseded(finder, single) : undefined;
-  const notDeleted =
-    single && !superseded ? await findNotDeleted(finder, single, isChosen) : undefined;
+  const { otherDeletions, superseded, notDeleted } = single
+    ? await checkNamedObject(finder, single, found, earlier.deletedEarlier, isChosen)
+    : {};
   const { gaps, window } = finder;
   const { noHistory } = timeline;
-  if (noHistory && found.size === 0) throw noHistory;
+  if (noHistory && found.objects.size === 0) throw noHistory;
 
   // kine shows no deletions, so a whole resource or an earlier state may lack objects.
   if (noHistory && (reason === 'resource' || upTo < latest)) gaps.push({ kind: 'noHistory' });
   if (source.snapshot?.damage) gaps.push({ kind: 'damagedFile' });
   return {
-    objects: [...found.values()],
+    objects: [...found.objects.values()],
     named: target?.groupResource,
     notDeleted,
     mayHaveNamesake: single && !isChosen && (await mayHaveNamesake(finder, single)),
     revision,
     replacedAt: own?.replacedAt,
-    newest: own && (await findNewest(finder, own, states, found)),
+    newest: own && (await findNewest(finder, own, states, found.objects)),
     // A named CRD counts even if it exists: the source may be a backup from before its deletion.
     definitions: findDefinitions(finder, states, single ? [] : current),
     held: findHeld(finder, states, current),
@@ -169,7 +119,7 @@ export async function findObjects(
     lacksHistory: noHistory !== undefined,
     otherDeletions,
     superseded,
-    ...(await checkVolumes(finder, printed, searches, earlier.deletedEarlier)),
+    ...(await checkVolumes(finder, storage.printed, searches, earlier.deletedEarlier)),
     otherRoots,
     deletedNamespaces,
     terminatingNamespaces: await findTerminatingNamespaces(finder),
@@ -180,6 +130,112 @@ export async function findObjects(
     latestRevision: window.latest,
     cost: timeline.cost,
   };
+}
+
+/** The objects to recover, in the order in which they were found. */
+interface FoundSet {
+  readonly objects: ReadonlyMap<RawKey, FoundObject>;
+  readonly states: ReadonlyMap<RawKey, State>;
+  /** Keeps the first state of each key. */
+  add(state: State | undefined, why?: FoundObject['reason']): void;
+}
+
+function createFoundSet(finder: StateFinder, named: ListTarget | undefined): FoundSet {
+  const objects = new Map<RawKey, FoundObject>();
+  const states = new Map<RawKey, State>();
+  const add: FoundSet['add'] = (state, why = 'brought') => {
+    if (state === undefined || objects.has(rawKey(state.kv))) return;
+
+    const key = rawKey(state.kv);
+    const object = {
+      ...finder.nameOf(key),
+      ...finder.read(state.kv, why === 'brought' ? undefined : named),
+      reason: why,
+      revision: state.revision,
+    };
+    objects.set(key, object);
+    states.set(key, state);
+    if (state.isCompacted && !whyLeftOut(object)) finder.noteGap('compacted', key);
+  };
+
+  return { objects, states, add };
+}
+
+interface Storage {
+  /** The built-in objects that the file will have. */
+  readonly printed: readonly FoundObject[];
+  /** The objects' namespaces, each with a revision at which it existed. */
+  readonly namespaces: ReadonlyMap<string, number>;
+  readonly searches: readonly Deletions[];
+}
+
+/** Adds the claims of the found workloads, and the volumes of all claims. */
+async function addStorage(
+  finder: StateFinder,
+  found: FoundSet,
+  namespace: string,
+  upTo: number,
+): Promise<Storage> {
+  const claimsPath = keyOf(finder, CLAIMS, namespace && `${namespace}/`);
+  const namespaces = new Map<string, number>();
+  const printed: FoundObject[] = [];
+  const searches: Deletions[] = [];
+  await preloadVolumes(finder, [...found.objects.values()]);
+
+  // The loop also visits what it adds, so a workload's claims bring their volumes.
+  for (const object of found.objects.values()) {
+    if (whyLeftOut(object)) continue;
+
+    if (object.namespace !== '') namespaces.set(object.namespace, object.revision);
+    if (object.isCustom) continue;
+
+    if (object.value) printed.push(object);
+    if (object.resource === CLAIMS) {
+      found.add(await findVolume(finder, object));
+    } else if (object.reason !== 'namespace') {
+      const { claims, ...deletions } = await findClaims(finder, object, upTo, claimsPath);
+      for (const claim of claims) found.add(claim);
+      searches.push(deletions);
+    }
+  }
+
+  return { printed, namespaces, searches };
+}
+
+/** Adds the objects' Namespaces that were deleted too, and returns their names. */
+async function addNamespaces(
+  finder: StateFinder,
+  found: FoundSet,
+  namespaces: Storage['namespaces'],
+  { target, namespace }: Omit<Scope, 'isChosen'>,
+): Promise<string[]> {
+  const deleted: string[] = [];
+  for (const [name, seenAt] of namespaces) {
+    const { isDeleted, state } = await findDeletedNamespace(finder, name, seenAt);
+    if (isDeleted) deleted.push(name);
+    found.add(state);
+  }
+
+  const isEmptyResource = target !== undefined && found.objects.size === 0 && namespace !== '';
+  if (isEmptyResource && (await lacksNamespace(finder, namespace))) deleted.push(namespace);
+  return deleted;
+}
+
+/** Finds what else was deleted with a named object, and whether it was changed later or never deleted. */
+async function checkNamedObject(
+  finder: StateFinder,
+  state: State,
+  { objects }: FoundSet,
+  deletedEarlier: FoundObjects['deletedEarlier'],
+  isChosen: boolean,
+): Promise<Partial<Pick<FoundObjects, 'otherDeletions' | 'superseded' | 'notDeleted'>>> {
+  const [object] = objects.values();
+  const otherDeletions = object?.namespace
+    ? await findOtherDeletions(finder, object, objects, deletedEarlier)
+    : undefined;
+  const superseded = isChosen ? await findSuperseded(finder, state) : undefined;
+  const notDeleted = superseded ? undefined : await findNotDeleted(finder, state, isChosen);
+  return { otherDeletions, superseded, notDeleted };
 }
 
 async function resolveScope(
