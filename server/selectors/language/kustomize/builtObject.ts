@@ -143,14 +143,23 @@ export function labelsAfter(
 
       for (const each of key === undefined ? labels.keys() : [key]) write(each, step.text, placed);
     } else if (map.at(-1) !== 'labels' && changesSelectorOtherwise(step)) return undefined;
-    const [key = '', text] = sharedValueChange(step, source.object) ?? [];
-    const old = written.has(key) ? undefined : labels.get(key);
-    if (old?.writtenBy && 'key' in old.writtenBy.step && old.text !== text) {
-      labels.set(key, { text: null, isShared: true });
-    }
+    loseSharedValue(labels, written, sharedValueChange(step, source.object));
   }
 
   return labels;
+}
+
+/** Makes the value of a label unknown if a step added it, and `change` has altered that label in another place. */
+function loseSharedValue(
+  labels: Map<string, BuiltLabel>,
+  written: ReadonlyMap<string, string>,
+  change: ReturnType<typeof sharedValueChange>,
+): void {
+  const [key = '', text] = change ?? [];
+  const old = written.has(key) ? undefined : labels.get(key);
+  if (old?.writtenBy && 'key' in old.writtenBy.step && old.text !== text) {
+    labels.set(key, { text: null, isShared: true });
+  }
 }
 
 /**

@@ -39,59 +39,105 @@ export function summarizeObject(
   const { value, namespace, isNamespaceTemplated } = object;
   const kind = untemplatedTextAt(tree, value, 'kind') ?? '';
   const role = roleOf(tree, object, kind);
-  const { selections, outerPeers, affinities } = readSelections(tree, object, selectors, {
-    kind,
-    role,
-  });
+  const typed = { kind, role };
+  const selecting = summarizeSelectors(tree, object, selectors, typed);
   const gitOps = object.isBuiltIn ? undefined : summarizeGitOps(tree, value, kind);
   const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
   const endpoints = object.isBuiltIn ? summarizeEndpoints(tree, value, kind) : undefined;
-  const isNeeded = role !== 'other' || scales || gitOps || endpoints || selections.length > 0;
   const monitoring = summarizeMonitoring(tree, value, kind, selectors);
-  const spreads = selectors.flatMap((it) => (it.emptyMeaning === 'spread' ? it.requirements : []));
   const isNode = object.resource === 'nodes';
-  const nodes = role === 'pods' ? requiredNodes(tree, value, kind, selectors) : [];
-  if (!isNeeded && !monitoring && !isNode && kind !== WORKLOAD_ENTRY) return undefined;
+  const informsChecks = [gitOps, scales, endpoints, monitoring, isNode].some(Boolean);
+  const hasRole = role !== 'other' || kind === WORKLOAD_ENTRY;
+  if (!hasRole && !informsChecks && selecting.selections.length === 0) return undefined;
 
-  const name = untemplatedTextAt(tree, value, 'metadata.name');
   const place = tree.fieldAt(value, role === 'other' && !endpoints ? 'spec.selector' : 'kind');
+  const summary = {
+    role,
+    kind,
+    apiVersion: untemplatedTextAt(tree, value, 'apiVersion'),
+    name: untemplatedTextAt(tree, value, 'metadata.name'),
+    namespace,
+    isNamespaceTemplated,
+    isFragment: role === 'pods' && isFragment(tree, value, kind),
+    isConditional: tree.overlapsTemplate({ start: 0, end: value.span.start }),
+    span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
+    ...selecting,
+    ...(scales && { scales }),
+    ...(endpoints && { endpoints }),
+    ...(monitoring && { monitoring }),
+    ...(isNode && { isNode }),
+    ...summarizePorts(tree, value, kind),
+    ...summarizeMetadata(tree, value),
+    ...gitOps,
+    ...summarizeSpec(tree, value, typed),
+    ...summarizeLabels(tree, value, typed),
+  };
+  return withSelectorKeys(tree, value, summary);
+}
+
+type KindAndRole = Pick<DocumentObject, 'kind' | 'role'>;
+
+/** What the object selects: other objects, the peers of a policy, and where its Pods may run. */
+function summarizeSelectors(
+  tree: YamlTree,
+  object: KubeObject,
+  selectors: readonly SelectorInfo[],
+  typed: KindAndRole,
+): Pick<DocumentObject, 'selections'> & Partial<DocumentObject> {
+  const { value } = object;
+  const { selections, outerPeers, affinities } = readSelections(tree, object, selectors, typed);
+  const spreads = selectors.flatMap((it) => (it.emptyMeaning === 'spread' ? it.requirements : []));
+  const nodes = typed.role === 'pods' ? requiredNodes(tree, value, typed.kind, selectors) : [];
+  return {
+    selections,
+    ...(outerPeers.length > 0 && { outerPeers }),
+    ...(spreads.length > 0 && { spreads }),
+    ...(affinities.length > 0 && { affinities }),
+    ...(nodes.length > 0 && { requiredNodes: nodes }),
+    ...(selectors.some((it) => it.requirements.length === 0) && { extent: value.span }),
+  };
+}
+
+/** What the spec says besides selectors: ports, claims, a release, and a selector that is left out. */
+function summarizeSpec(
+  tree: YamlTree,
+  value: YamlValue,
+  { kind, role }: KindAndRole,
+): Partial<DocumentObject> {
   const ports = readPorts(tree, value, kind);
   const installs = role === 'operator' && readRelease(tree, value, kind);
   const spec = tree.field(value, 'spec');
   const isExternalName = untemplatedTextAt(tree, value, 'spec.type') === 'ExternalName';
   const takesSelector = isTarget(role) && GETS_SELECTOR.test(kind) && !isExternalName;
-  const summary = {
-    role,
-    kind,
-    apiVersion: untemplatedTextAt(tree, value, 'apiVersion'),
-    name,
-    namespace,
-    isNamespaceTemplated,
-    isFragment: role === 'pods' && isFragment(tree, value, kind),
-    isConditional: tree.overlapsTemplate({ start: 0, end: value.span.start }),
-    selections,
-    ...(outerPeers.length > 0 && { outerPeers }),
-    ...(spreads.length > 0 && { spreads }),
-    ...(affinities.length > 0 && { affinities }),
-    ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
-    ...(scales && { scales }),
-    ...(endpoints && { endpoints }),
+  return {
     ...(isExternalName && { isExternalName }),
     ...(ports.length > 0 && { ports }),
-    ...summarizePorts(tree, value, kind),
-    ...summarizeMetadata(tree, value),
-    ...(monitoring && { monitoring }),
-    ...(isNode && { isNode }),
-    ...(nodes.length > 0 && { requiredNodes: nodes }),
-    ...gitOps,
     ...(installs && { installs }),
     ...(kind === 'StatefulSet' && { claims: readClaims(tree, value) }),
-    ...(selectors.some((it) => it.requirements.length === 0) && { extent: value.span }),
-    span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
-    ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
-    ...(kind === WORKLOAD_ENTRY && readEntryLabels(tree, value)),
     ...(spec && takesSelector && tree.lacks(spec, 'selector') && { selectorGap: spec.keySpan }),
   };
+}
+
+/** The labels that a selector sees, and the object's own if those are others. */
+function summarizeLabels(
+  tree: YamlTree,
+  value: YamlValue,
+  { kind, role }: KindAndRole,
+): Pick<DocumentObject, 'labels' | 'unknownKeys' | 'ownLabels'> {
+  return {
+    ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
+    ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
+    ...(kind === WORKLOAD_ENTRY && readEntryLabels(tree, value)),
+  };
+}
+
+/** Adds the keys by which others should select the object. For a Namespace, that is the label with its name. */
+function withSelectorKeys(
+  tree: YamlTree,
+  value: YamlValue,
+  summary: DocumentObject,
+): DocumentObject {
+  const { role, name } = summary;
   if (role !== 'namespaces' || name === undefined) {
     return { ...summary, ...readSelectorKeys(tree, value, summary) };
   }
