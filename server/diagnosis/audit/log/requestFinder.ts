@@ -83,33 +83,36 @@ export class RequestFinder {
 
     for (const [form, read] of FORMS) {
       const request = read(fields);
-      if (request === undefined) continue;
-
-      if (isCut && (form === 'etcd' || (request.agent === '' && request.code === undefined))) {
-        return false;
-      }
-
-      const needsCount = this.tally.hasCounts || this.hasCountColumn;
-
-      // Among counted rows, this is a row that lacks its count, and not a single event.
-      if (request.id === '' && request.receivedAt === undefined && needsCount) {
-        this.tally.skip('few-columns');
-        return true;
-      }
-
-      if (hasBrokenCell(fields, request)) this.tally.skip('broken-cell');
-      if (isKibanaTime(fields.requestReceivedTimestamp ?? fields.stageTimestamp)) {
-        this.tally.hasLocalTimes = true;
-      }
-
-      if (form === 'audit' || form === 'aks') this.tally.addWithTwoTimes(request, form, isCut);
-      else this.tally.add(request, form, isCut);
-      if (form === 'etcd' && fields.error !== undefined) this.readAsLine(fields);
-      return true;
+      if (request !== undefined) return this.takeRequest(request, form, fields, isCut);
     }
 
     this.tally.exportCheck.read(fields);
     return false;
+  }
+
+  /** Counts one request that was read from `fields`. False if it is cut off before its caller. */
+  private takeRequest(request: LoggedRequest, form: LogForm, fields: Fields, isCut: boolean): boolean {
+    if (isCut && (form === 'etcd' || (request.agent === '' && request.code === undefined))) {
+      return false;
+    }
+
+    const needsCount = this.tally.hasCounts || this.hasCountColumn;
+
+    // Among counted rows, this is a row that lacks its count, and not a single event.
+    if (request.id === '' && request.receivedAt === undefined && needsCount) {
+      this.tally.skip('few-columns');
+      return true;
+    }
+
+    if (hasBrokenCell(fields, request)) this.tally.skip('broken-cell');
+    if (isKibanaTime(fields.requestReceivedTimestamp ?? fields.stageTimestamp)) {
+      this.tally.hasLocalTimes = true;
+    }
+
+    if (form === 'audit' || form === 'aks') this.tally.addWithTwoTimes(request, form, isCut);
+    else this.tally.add(request, form, isCut);
+    if (form === 'etcd' && fields.error !== undefined) this.readAsLine(fields);
+    return true;
   }
 
   /** Searches the members of an object that is no request itself. */
