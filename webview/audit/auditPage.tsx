@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { cellText } from '#common/text/escape';
-import type { AuditEpisode, TracedRequest } from '#protocol/reports/audit';
+import type { AuditEpisode, AuditFinding, TracedRequest } from '#protocol/reports/audit';
 import {
   callersOf,
   chooseCards,
@@ -78,6 +78,33 @@ function cardSelection(report: AuditPageReport, index: number): SelectedEntry {
   return { report, index, entry, place: 'cards' };
 }
 
+interface Measures {
+  /** What the programs are ranked by. */
+  readonly measure: AuditMeasure;
+  /** What the timeline draws. */
+  readonly charted: AuditMeasure;
+  readonly choices: readonly AuditMeasure[];
+}
+
+/** Takes the user's measure, or else the selected finding's. */
+function chooseMeasures(
+  report: AuditPageReport,
+  finding: AuditFinding | undefined,
+  chosen: AuditMeasure | undefined,
+): Measures {
+  const { total } = report;
+
+  // The user's choice stays in the next report, if that has any of it.
+  const wanted = [chosen, measureOf(finding), 'load' as const];
+  const measure = wanted.find((each) => each !== undefined && total[each] > 0) ?? 'requests';
+
+  // The timeline has a chart of the failures anyway.
+  const isFailure = chosen === undefined && failuresOf(report).includes(measure);
+  const charted = isFailure && total.load > 0 ? 'load' : measure;
+  const choices = MEASURES.filter((each) => each === measure || total[each] > 0);
+  return { measure, charted, choices };
+}
+
 function Content({ report, send }: ContentProps): VNode {
   const { shown, total } = report;
   const [, ...verdict] = shown.verdict;
@@ -89,15 +116,7 @@ function Content({ report, send }: ContentProps): VNode {
   const finding = report.findings[index];
   const marked = entry?.requests ?? finding?.trace?.requests;
   const [chosen, choose] = useState<AuditMeasure>();
-
-  // The user's choice stays in the next report, if that has any of it.
-  const wanted = [chosen, measureOf(finding), 'load' as const];
-  const measure = wanted.find((each) => each !== undefined && total[each] > 0) ?? 'requests';
-
-  // The timeline has a chart of the failures anyway.
-  const isFailure = chosen === undefined && failuresOf(report).includes(measure);
-  const charted = isFailure && total.load > 0 ? 'load' : measure;
-  const choices = MEASURES.filter((each) => each === measure || total[each] > 0);
+  const { measure, charted, choices } = chooseMeasures(report, finding, chosen);
   const colored = useMemo(
     () => coloredPrograms(report, marked, charted),
     [report, marked, charted],
