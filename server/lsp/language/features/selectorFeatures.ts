@@ -59,51 +59,113 @@ export async function hoverSelector(
   }
 
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
-  const { namespace } = selector.target;
-  const resource = storedResource(selector.target, stored);
-  const sample =
-    resource === undefined || stored.listsSecrets(resource) || !isSampled(selector, stored)
-      ? storedIndex(selector, stored)
-      : await stored.whenReady(resource, namespace, signal, WAIT_MS);
-
-  // Take the age at once: a read in the background may soon replace this index.
-  const ageMs = stored.ageMs(resource ?? '', namespace);
+  const sample = await readSample(selector, stored, signal);
   const named = await inWorkspace;
   if (document.version !== version) return null;
 
   // The selector of a query or a command is about the cluster alone.
   const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
-  const { index, objects } = agreeingReads(selector, { index: sample, ageMs }, connection);
-  const counted = index && hasCount(selector, index) && ageText('Counted', ageMs);
-  const read = resource === undefined ? undefined : stored.state(resource, namespace);
-  const gap = index ? undefined : secretsGap(selector, stored);
-  const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap;
+  const inCluster = describeInCluster(selector, sample, stored, connection);
+  const { index, counted, owners, failure } = inCluster;
   const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
   const words = isEnough ? undefined : selectorHover(selector, index);
-  const owners = objects && ownersText(selector, objects.stored, connection?.id);
+  const hover = (...paragraphs: Paragraph[]): HoverText =>
+    hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
   if (connection === undefined || (index ?? owners) === undefined) {
-    const paragraphs = [rendered?.value, words, counted, named?.text, failure];
-    return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
+    return hover(rendered?.value, words, counted, named?.text, failure);
   }
 
+  // The cluster and the files may disagree, so each gets a section.
   const result = await analyses.get(document);
-  const diagnostics = result.answered ? result.value.diagnostics : [];
-  const isMatch = owners !== undefined || (index && parts.counts.of(selector, index));
-  const mark = isMatch && isMissExplained(selector, diagnostics) ? MARK_IS_ABOUT_FILES : undefined;
-  const inFiles = [rendered?.value, named?.text, mark].filter(Boolean);
-  const paragraphs = [
+  return hover(
     `**In the connection "${escapeMarkdown(connection.name)}"**`,
     words,
+    ...clusterParagraphs(selector, inCluster, result, connection),
+    ...filesSection(rendered?.value, named?.text, markText(selector, inCluster, result, parts)),
+  );
+}
+
+/** Left out of a hover unless it is a text. */
+type Paragraph = string | false | undefined;
+
+type Sample = Parameters<typeof agreeingReads>[1];
+type Connection = NonNullable<Parameters<typeof agreeingReads>[2]>;
+
+/** The labels of the objects that the selector may match. Waits briefly if they are being read. */
+async function readSample(
+  selector: SelectorInfo,
+  stored: StoredLabels,
+  signal: AbortSignal,
+): Promise<Sample> {
+  const { namespace } = selector.target;
+  const resource = storedResource(selector.target, stored);
+  const index =
+    resource === undefined || stored.listsSecrets(resource) || !isSampled(selector, stored)
+      ? storedIndex(selector, stored)
+      : await stored.whenReady(resource, namespace, signal, WAIT_MS);
+
+  // Take the age at once: a read in the background may soon replace this index.
+  return { index, ageMs: stored.ageMs(resource ?? '', namespace) };
+}
+
+interface InCluster extends Readonly<ReturnType<typeof agreeingReads>> {
+  /** The age of the count. */
+  readonly counted: Paragraph;
+  /** Names the objects that the selector matches. */
+  readonly owners: string | undefined;
+  /** Why there is no count. */
+  readonly failure: Paragraph;
+}
+
+function describeInCluster(
+  selector: SelectorInfo,
+  sample: Sample,
+  stored: StoredLabels,
+  connection: Connection | undefined,
+): InCluster {
+  const { index, objects } = agreeingReads(selector, sample, connection);
+  const { target } = selector;
+  const resource = storedResource(target, stored);
+  const read = resource === undefined ? undefined : stored.state(resource, target.namespace);
+  const gap = index ? undefined : secretsGap(selector, stored);
+  return {
+    index,
+    objects,
+    counted: index && hasCount(selector, index) && ageText('Counted', sample.ageMs),
+    owners: objects && ownersText(selector, objects.stored, connection?.id),
+    failure: read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap,
+  };
+}
+
+function clusterParagraphs(
+  selector: SelectorInfo,
+  { counted, owners, objects, failure }: InCluster,
+  result: AnalysisResult,
+  { clock }: Connection,
+): Paragraph[] {
+  return [
     counted,
     owners,
-    owners && ageText('These matches were read', connection.clock.monotonic() - objects.readAt),
+    owners && objects && ageText('These matches were read', clock.monotonic() - objects.readAt),
     isUnmonitored(selector, result) && `This has no effect: ${UNMONITORED}.`,
     failure,
-    inFiles.length > 0 && '**In the files**',
-    ...inFiles,
   ];
-  return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
 }
+
+/** Explains a mark on a selector that does match in the cluster. */
+function markText(
+  selector: SelectorInfo,
+  { index, owners }: InCluster,
+  result: AnalysisResult,
+  { counts }: SelectorParts,
+): Paragraph {
+  const diagnostics = result.answered ? result.value.diagnostics : [];
+  const isMatch = owners !== undefined || (index && counts.of(selector, index));
+  return isMatch && isMissExplained(selector, diagnostics) ? MARK_IS_ABOUT_FILES : undefined;
+}
+
+const filesSection = (...paragraphs: Paragraph[]): Paragraph[] =>
+  paragraphs.some(Boolean) ? ['**In the files**', ...paragraphs] : [];
 
 /** Whether a sample is worth reading for this selector. */
 function isSampled(selector: SelectorInfo, stored: StoredLabels): boolean {
