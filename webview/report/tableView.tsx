@@ -131,6 +131,26 @@ export function TableView<Item>(props: TableProps<Item>): VNode | null {
   const classOf = (index: number): string =>
     (columns[index]?.isNumber ? 'number' : 'text') + (index === rankedColumn ? ' ranked' : '');
 
+  const figureCells = ({ cells }: Line<Item>['row']): VNode[] => {
+    // A narrow page drops columns, so the tooltip of a row's figures has them all.
+    const figures = cells.flatMap(({ text }, i) =>
+      i > 0 && text ? [`${columns[i]?.header ?? ''}: ${cellText(text)}`] : [],
+    );
+    return columns.slice(1).map(({ header }, i) => {
+      const cell = cells[i + 1];
+      const isZero = cell?.value === 0;
+      return (
+        <td
+          class={classOf(i + 1) + (isZero ? ' zero' : '')}
+          data-title={header}
+          title={figures.join('\n')}
+        >
+          <CellView cell={cell} />
+        </td>
+      );
+    });
+  };
+
   const lineView = ({ id, row, parents, isOpen, isMore }: Line<Item>, index: number): VNode => {
     const toggle = (): void => setToggled((before) => new Map(before).set(id, !isOpen));
     const own = isMore ? { title: '', run: toggle } : action?.(row);
@@ -155,13 +175,8 @@ export function TableView<Item>(props: TableProps<Item>): VNode | null {
       event.preventDefault();
     };
 
-    const note = row.note === undefined ? '' : cellText(row.note);
-    const tooltip = [row.cells[0]?.text ?? '', row.note ?? '', own?.title ?? ''].filter(Boolean);
-
-    // A narrow page drops columns, so the tooltip of a row's figures has them all.
-    const figures = row.cells.flatMap(({ text }, i) =>
-      i > 0 && text ? [`${columns[i]?.header ?? ''}: ${cellText(text)}`] : [],
-    );
+    const note = cellText(row.note ?? '');
+    const tooltip = [row.cells[0]?.text, row.note, own?.title].flatMap((text) => text || []);
     const gridRow = isGrid && {
       tabIndex: index === tabStop ? 0 : -1,
       onFocusIn: () => setCurrent({ id, index }),
@@ -187,19 +202,7 @@ export function TableView<Item>(props: TableProps<Item>): VNode | null {
           </div>
           {note !== '' && <p class={props.keepsNote?.(row) ? 'note kept' : 'note'}>{note}</p>}
         </th>
-        {columns.slice(1).map(({ header }, i) => {
-          const cell = row.cells[i + 1];
-          const isZero = cell?.value === 0;
-          return (
-            <td
-              class={classOf(i + 1) + (isZero ? ' zero' : '')}
-              data-title={header}
-              title={figures.join('\n')}
-            >
-              <CellView cell={cell} />
-            </td>
-          );
-        })}
+        {figureCells(row)}
       </tr>
     );
   };

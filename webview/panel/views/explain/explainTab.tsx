@@ -28,7 +28,7 @@ export function ExplainTab(view: ViewProps): VNode {
   const explainsRun = isOpen && run !== null && !hidesRun(state) && !explain.inLog;
   const why = explainsRun ? whyRun(run) : '';
   const isDrawnAbove = explainsRun && hasServerInRun(state);
-  const { summary, versionFrom, notes = [], chains = [], alternatives = [] } = answer ?? {};
+  const { summary, notes = [] } = answer ?? {};
   const estimate = useRef<HTMLDetailsElement>(null);
 
   // Figures that the user has entered must be seen.
@@ -91,20 +91,31 @@ export function ExplainTab(view: ViewProps): VNode {
       </p>
       {detailsFold(answer, isDrawnAbove)}
       <details class="explain-fold" ref={estimate}>
+        <EstimateAndSteps {...view} />
+      </details>
+    </div>
+  );
+}
+
+/** The content of the last fold. */
+function EstimateAndSteps(view: ViewProps): VNode {
+  const { answer } = view.state.explain;
+  const { request, served, versionFrom, chains = [], alternatives = [] } = answer ?? {};
+  return (
+    <>
         <summary>Estimate for another cluster size, and the API server's steps</summary>
         <EstimateView {...view} />
         <h2>The request</h2>
-        <p class="quiet">{answer?.request}</p>
+        <p class="quiet">{request}</p>
         <p>
-          {answer?.served}
+          {served}
           {versionFrom?.kind === 'context' && versionLink(versionFrom, view)}
         </p>
         <div class="chains">
           {chains.map(chainOf)}
           {alternatives.length > 0 && alternativesOf(alternatives)}
         </div>
-      </details>
-    </div>
+    </>
   );
 }
 
