@@ -67,17 +67,8 @@ export async function findObjects(
   query: RecoveryQuery,
   options: FindOptions,
 ): Promise<FoundObjects> {
-  const { etcd, cannot } = source;
-  if (etcd === undefined) throw new NoHistoryError(cannot.history);
-
-  const past = query.revision ? sourceAtRevision(etcd, query.revision, cannot) : source;
-  const scope = await resolveScope(past, query, options);
-  const { target } = scope;
-  const named = target && { ...target, form: wantedForm(query.resource ?? '', target) };
-  const timeline = new Timeline(etcd, (key) => mayBelong(key, scope.namespace), options);
-  const finder = new StateFinder(etcd, timeline, await timeline.window());
-  const latest = Number(query.revision ?? 0) || finder.window.latest;
-  await timeline.checkRevision(latest);
+  const { finder, scope, named, latest } = await openSearch(source, query, options);
+  const { timeline } = finder;
   const isChosen = Boolean(query.revision);
   const selection = await select(finder, { ...scope, isChosen }, latest);
   const { states, reason, revision, own, current = [], earlierPath, otherRoots = [] } = selection;
@@ -97,16 +88,14 @@ export async function findObjects(
   const { otherDeletions, superseded, notDeleted } = single
     ? await checkNamedObject(finder, single, found, earlier.deletedEarlier, isChosen)
     : {};
-  const { gaps, window } = finder;
   const { noHistory } = timeline;
   if (noHistory && found.objects.size === 0) throw noHistory;
 
-  // kine shows no deletions, so a whole resource or an earlier state may lack objects.
-  if (noHistory && (reason === 'resource' || upTo < latest)) gaps.push({ kind: 'noHistory' });
-  if (source.snapshot?.damage) gaps.push({ kind: 'damagedFile' });
+  const { gaps, window } = finder;
+  gaps.push(...sourceGaps(source, timeline, reason === 'resource' || upTo < latest));
   return {
     objects: [...found.objects.values()],
-    named: target?.groupResource,
+    named: scope.target?.groupResource,
     notDeleted,
     mayHaveNamesake: single && !isChosen && (await mayHaveNamesake(finder, single)),
     revision,
@@ -130,6 +119,47 @@ export async function findObjects(
     latestRevision: window.latest,
     cost: timeline.cost,
   };
+}
+
+interface Search {
+  readonly finder: StateFinder;
+  readonly scope: Omit<Scope, 'isChosen'>;
+  /** The scope's resource, in the version that the user named. */
+  readonly named: ListTarget | undefined;
+  /** The chosen revision, or else the source's latest. */
+  readonly latest: number;
+}
+
+/** Resolves what the query names, and opens the history up to its revision. */
+async function openSearch(
+  source: Source,
+  query: RecoveryQuery,
+  options: FindOptions,
+): Promise<Search> {
+  const { etcd, cannot } = source;
+  if (etcd === undefined) throw new NoHistoryError(cannot.history);
+
+  const past = query.revision ? sourceAtRevision(etcd, query.revision, cannot) : source;
+  const scope = await resolveScope(past, query, options);
+  const { target } = scope;
+  const named = target && { ...target, form: wantedForm(query.resource ?? '', target) };
+  const timeline = new Timeline(etcd, (key) => mayBelong(key, scope.namespace), options);
+  const finder = new StateFinder(etcd, timeline, await timeline.window());
+  const latest = Number(query.revision ?? 0) || finder.window.latest;
+  await timeline.checkRevision(latest);
+  return { finder, scope, named, latest };
+}
+
+/** What the source itself may hide. A whole resource or an earlier state `needsDeletions`, and kine shows none. */
+function sourceGaps(
+  { snapshot }: Source,
+  { noHistory }: Timeline,
+  needsDeletions: boolean,
+): FoundObjects['gaps'] {
+  const gaps: FoundObjects['gaps'][number][] = [];
+  if (noHistory && needsDeletions) gaps.push({ kind: 'noHistory' });
+  if (snapshot?.damage) gaps.push({ kind: 'damagedFile' });
+  return gaps;
 }
 
 /** The objects to recover, in the order in which they were found. */

@@ -178,14 +178,7 @@ export function subjectText(
 
 /** Advice for an unsupported field selector: the fields that a built-in resource has, or else the resources that have the field. */
 export function adviseField(field: string, all: readonly string[]): string | undefined {
-  const text = all.join('\n');
-  const target = findRequest(text)?.objectRef;
-  const [, group, plural] = /"([\w.-]*)\/v\w+, Resource=(\w+)"/.exec(text) ?? [];
-  const kind = /ailed to (?:list|watch) \*v1\.(\w+)/.exec(text)?.[1];
-  const word = plural ? `${plural}.${group ?? ''}` : /\bkubectl get ([a-z][\w.]*)/.exec(text)?.[1];
-  const resource = target
-    ? findBuiltIn(target)
-    : (findResource(word ?? '')?.resource ?? BUILT_IN.find((each) => each.kind === kind));
+  const resource = findNamedResource(all.join('\n'));
 
   // A kind alone does not say which of the two API groups of Events was asked.
   const ofEvents = eventFieldAdvice(field);
@@ -208,6 +201,17 @@ export function adviseField(field: string, all: readonly string[]): string | und
   const advice = unknownFieldAdvice(field, { names }, near);
   const needsOtherWay = near === undefined && /^(?:metadata(?!\.labels)|spec|status)\./.test(field);
   return needsOtherWay ? `${advice} Select by a label, or filter in the client.` : advice;
+}
+
+/** The resource that an error is about, from its request, its message or the command above it. */
+function findNamedResource(text: string): ReturnType<typeof findBuiltIn> {
+  const target = findRequest(text)?.objectRef;
+  const [, group, plural] = /"([\w.-]*)\/v\w+, Resource=(\w+)"/.exec(text) ?? [];
+  const kind = /ailed to (?:list|watch) \*v1\.(\w+)/.exec(text)?.[1];
+  const word = plural ? `${plural}.${group ?? ''}` : /\bkubectl get ([a-z][\w.]*)/.exec(text)?.[1];
+  return target
+    ? findBuiltIn(target)
+    : (findResource(word ?? '')?.resource ?? BUILT_IN.find((each) => each.kind === kind));
 }
 
 /** A parameter of the refused request. Undefined unless the line has it whole, and it is no secret. */

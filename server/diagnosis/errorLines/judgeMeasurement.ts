@@ -226,7 +226,7 @@ function adviseSender(one: Measurement): string | undefined {
 }
 
 function judgeFailure(one: Measurement): Verdict | undefined {
-  const { by, code = 0, uri, ms, text } = one;
+  const { code = 0, uri, ms } = one;
   const timeout = ms === undefined || isStream(one) ? undefined : judgeOwnTimeout(uri, ms);
   if (code < 400 && limitOf(one) !== undefined) {
     const usual = forClient(one, timeout?.[1] ?? ASK_FOR_LESS);
@@ -244,16 +244,20 @@ function judgeFailure(one: Measurement): Verdict | undefined {
     return [`${timeout[0]} ${where}`.trim(), advice];
   }
 
-  if (reason === undefined) {
-    const isClear = code === 404 || readField(text, 'message') !== undefined;
-    const paste = by === 'server' && !isOwnRequest(one) ? "Paste the client's error too." : '';
-    return (
-      judgePhase(one) ?? (isClear ? NO_VERDICT : ['The status alone does not say why.', paste])
-    );
-  }
+  if (reason === undefined) return judgePhase(one) ?? judgeBareStatus(one);
 
   const title = reason.title('', { it: 'the client', its: "the client's" });
   return [`${code} probably means that ${title}. ${reason.meaning}`, forClient(one, reason.advice)];
+}
+
+/** The verdict on a failure whose status has no usual reason. */
+function judgeBareStatus(one: Measurement): Verdict {
+  const { by, code, text } = one;
+  const isClear = code === 404 || readField(text, 'message') !== undefined;
+  if (isClear) return NO_VERDICT;
+
+  const paste = by === 'server' && !isOwnRequest(one) ? "Paste the client's error too." : '';
+  return ['The status alone does not say why.', paste];
 }
 
 function judgeTime(one: Measurement): Verdict {

@@ -78,6 +78,8 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
   const standIn = findVariables(shell, kind === 'makefile' ? text : undefined);
   const lines = new LineIndex(text);
   const lineOf = (offset: number): number => lines.positionAt(offset).line;
+  const lineIfAny = (offset?: number): number | undefined =>
+    offset === undefined ? undefined : lineOf(offset);
 
   const calls: KubectlCall[] = [];
   const gets: ScriptGet[] = [];
@@ -101,32 +103,27 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
       continue;
     }
 
-    const curl = words.findIndex((word) => textOf(word) === 'curl');
-    const kubectl = kubectlIndex(words);
-    const at = kubectl < 0 ? curl : kubectl;
+    const { at, isKubectl } = findClient(words);
     const program = words[at];
     if (program === undefined) continue;
 
     const before = [...outer, ...words.slice(0, at)];
     const own = argumentsOf(words.slice(at + 1), before);
-    const [verbText] = kubectl < 0 ? [] : commandWords(own);
+    const [verbText] = isKubectl ? commandWords(own) : [];
     const flags = parseFlags(own, verbText === 'events' ? EVENTS_FLAGS : KUBECTL_GET_FLAGS);
-    const span = { start: program.span.start, end: words.at(-1)?.span.end ?? 0 };
+    const span = { start: program.span.start, end: (words.at(-1) ?? program).span.end };
     const loop = loopOf(command, before);
-    const switched = lastSwitch === undefined ? undefined : lineOf(lastSwitch);
+    const switched = lineIfAny(lastSwitch);
 
     // A letter such as `-f` takes a value only with some verbs.
-    const ownFlags = parseFlags(kubectl < 0 ? [] : own, flagsOfVerb(verbText ?? ''));
+    const ownFlags = parseFlags(isKubectl ? own : [], flagsOfVerb(verbText ?? ''));
     const elsewhere = findElsewhere(before, ownFlags.uses, switched);
-    if (kubectl >= 0) calls.push({ span, flags: ownFlags, elsewhere });
+    if (isKubectl) calls.push({ span, flags: ownFlags, elsewhere });
 
     const place = {
       line: lineOf(span.start),
-      written: text
-        .slice(span.start, span.end)
-        .replace(/\\?\r?\n\s*/g, ' ')
-        .replace(/ +/g, ' '),
-      loop: loop === undefined ? undefined : lineOf(loop),
+      written: onOneLine(text.slice(span.start, span.end)),
+      loop: lineIfAny(loop),
       isForEach: loop !== undefined && isForEach(text, loop, span.end),
       elsewhere,
     };
@@ -135,8 +132,8 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
 
     if (verbText === 'get' || verbText === 'events') {
       gets.push({ ...place, ...queriesOfGet(flags) });
-    } else if (kubectl < 0 || verbText === 'delete') {
-      const list = kubectl < 0 ? undefined : findOtherList(own);
+    } else if (!isKubectl || verbText === 'delete') {
+      const list = isKubectl ? findOtherList(own) : undefined;
       others.push({ ...place, lastLine: lineOf(span.end), list });
     } else {
       const list = findOtherList(own) ?? findUnknownCommand(words.slice(0, at), flags, verbText);
@@ -150,6 +147,16 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
   }));
   return { calls, gets, otherLists, mentions, others };
 }
+
+/** The position of kubectl among a command's words, or else that of curl. -1 if it has neither. */
+function findClient(words: Parameters<typeof kubectlIndex>[0]): { at: number; isKubectl: boolean } {
+  const kubectl = kubectlIndex(words);
+  if (kubectl >= 0) return { at: kubectl, isKubectl: true };
+  return { at: words.findIndex((word) => textOf(word) === 'curl'), isKubectl: false };
+}
+
+const onOneLine = (command: string): string =>
+  command.replace(/\\?\r?\n\s*/g, ' ').replace(/ +/g, ' ');
 
 /**
  * Matches a Makefile's line that sets KUBECONFIG, even for one target or without `export`: a plain
