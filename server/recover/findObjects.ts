@@ -121,11 +121,13 @@ export async function findObjects(
   };
 }
 
+/** A resource, in the version that the user named. */
+type NamedTarget = ListTarget & { readonly form: ReturnType<typeof wantedForm> };
+
 interface Search {
   readonly finder: StateFinder;
   readonly scope: Omit<Scope, 'isChosen'>;
-  /** The scope's resource, in the version that the user named. */
-  readonly named: ListTarget | undefined;
+  readonly named: NamedTarget | undefined;
   /** The chosen revision, or else the source's latest. */
   readonly latest: number;
 }
@@ -170,7 +172,7 @@ interface FoundSet {
   add(state: State | undefined, why?: FoundObject['reason']): void;
 }
 
-function createFoundSet(finder: StateFinder, named: ListTarget | undefined): FoundSet {
+function createFoundSet(finder: StateFinder, named: NamedTarget | undefined): FoundSet {
   const objects = new Map<RawKey, FoundObject>();
   const states = new Map<RawKey, State>();
   const add: FoundSet['add'] = (state, why = 'brought') => {

@@ -4,7 +4,7 @@ import { cellText, truncate } from '#common/text/escape';
 import { bytesText } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import { fieldLabelsOf } from '#engine/kube/fields/fieldLabels';
-import { BUILT_IN, findResource } from '#engine/kube/resources/resources';
+import { BUILT_IN, findResource, type Resource } from '#engine/kube/resources/resources';
 import {
   eventFieldAdvice,
   otherResourcesText,
@@ -204,7 +204,7 @@ export function adviseField(field: string, all: readonly string[]): string | und
 }
 
 /** The resource that an error is about, from its request, its message or the command above it. */
-function findNamedResource(text: string): ReturnType<typeof findBuiltIn> {
+function findNamedResource(text: string): Resource | undefined {
   const target = findRequest(text)?.objectRef;
   const [, group, plural] = /"([\w.-]*)\/v\w+, Resource=(\w+)"/.exec(text) ?? [];
   const kind = /ailed to (?:list|watch) \*v1\.(\w+)/.exec(text)?.[1];

@@ -91,7 +91,12 @@ export class RequestFinder {
   }
 
   /** Counts one request that was read from `fields`. False if it is cut off before its caller. */
-  private takeRequest(request: LoggedRequest, form: LogForm, fields: Fields, isCut: boolean): boolean {
+  private takeRequest(
+    request: LoggedRequest,
+    form: LogForm,
+    fields: Fields,
+    isCut: boolean,
+  ): boolean {
     if (isCut && (form === 'etcd' || (request.agent === '' && request.code === undefined))) {
       return false;
     }

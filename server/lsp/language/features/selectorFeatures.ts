@@ -19,6 +19,8 @@ import type { SelectedObjects } from '#protocol/messages/explorer';
 import type { HoverText } from '#protocol/model';
 import { commands } from '#protocol/names';
 import { isStoredObjectUri } from '#protocol/messages/storedObject';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { OpenConnection } from '../../connections/openConnection';
 import type { AnalysisCache, AnalysisResult } from '../documents/analysisCache';
 import { renderedHover } from '../charts/chartFeatures';
 import { agreeingReads, clusterNote, ownersText } from '../cluster/clusterFeatures';
@@ -88,8 +90,10 @@ export async function hoverSelector(
 /** Left out of a hover unless it is a text. */
 type Paragraph = string | false | undefined;
 
-type Sample = Parameters<typeof agreeingReads>[1];
-type Connection = NonNullable<Parameters<typeof agreeingReads>[2]>;
+interface Sample {
+  readonly index: LabelIndex | undefined;
+  readonly ageMs: number | undefined;
+}
 
 /** The labels of the objects that the selector may match. Waits briefly if they are being read. */
 async function readSample(
@@ -121,7 +125,7 @@ function describeInCluster(
   selector: SelectorInfo,
   sample: Sample,
   stored: StoredLabels,
-  connection: Connection | undefined,
+  connection: OpenConnection | undefined,
 ): InCluster {
   const { index, objects } = agreeingReads(selector, sample, connection);
   const { target } = selector;
@@ -141,7 +145,7 @@ function clusterParagraphs(
   selector: SelectorInfo,
   { counted, owners, objects, failure }: InCluster,
   result: AnalysisResult,
-  { clock }: Connection,
+  { clock }: OpenConnection,
 ): Paragraph[] {
   return [
     counted,

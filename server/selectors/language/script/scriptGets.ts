@@ -149,7 +149,7 @@ export function readScript(file: string, kind: ScriptKind): ScriptContent {
 }
 
 /** The position of kubectl among a command's words, or else that of curl. -1 if it has neither. */
-function findClient(words: Parameters<typeof kubectlIndex>[0]): { at: number; isKubectl: boolean } {
+function findClient(words: readonly ShellWord[]): { at: number; isKubectl: boolean } {
   const kubectl = kubectlIndex(words);
   if (kubectl >= 0) return { at: kubectl, isKubectl: true };
   return { at: words.findIndex((word) => textOf(word) === 'curl'), isKubectl: false };

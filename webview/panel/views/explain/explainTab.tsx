@@ -103,18 +103,18 @@ function EstimateAndSteps(view: ViewProps): VNode {
   const { request, served, versionFrom, chains = [], alternatives = [] } = answer ?? {};
   return (
     <>
-        <summary>Estimate for another cluster size, and the API server's steps</summary>
-        <EstimateView {...view} />
-        <h2>The request</h2>
-        <p class="quiet">{request}</p>
-        <p>
-          {served}
-          {versionFrom?.kind === 'context' && versionLink(versionFrom, view)}
-        </p>
-        <div class="chains">
-          {chains.map(chainOf)}
-          {alternatives.length > 0 && alternativesOf(alternatives)}
-        </div>
+      <summary>Estimate for another cluster size, and the API server's steps</summary>
+      <EstimateView {...view} />
+      <h2>The request</h2>
+      <p class="quiet">{request}</p>
+      <p>
+        {served}
+        {versionFrom?.kind === 'context' && versionLink(versionFrom, view)}
+      </p>
+      <div class="chains">
+        {chains.map(chainOf)}
+        {alternatives.length > 0 && alternativesOf(alternatives)}
+      </div>
     </>
   );
 }

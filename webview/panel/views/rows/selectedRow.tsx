@@ -75,7 +75,10 @@ function readableRow({ state: { run, status }, grid }: GridProps): ListRow | und
 }
 
 /** Reads the row's links and problems. The summary is empty until they arrive. */
-function useSummary({ state, controller: { rows } }: ViewProps, row: ListRow | undefined): ShownSummary {
+function useSummary(
+  { state, controller: { rows } }: ViewProps,
+  row: ListRow | undefined,
+): ShownSummary {
   const { summaries } = rows;
   const [, renderAgain] = useState({});
   summaries.onChange = () => renderAgain({});
