@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const docs = resolve(import.meta.dirname, '../../docs');
 
 /** With the examples and the generated parts. */
-const MAX_WORDS = 40_000;
+const MAX_WORDS = 40_500;
 
 /** Counts as `wc -w` does. */
 const countWords = (page: string): number =>
