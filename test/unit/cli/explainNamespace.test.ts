@@ -26,11 +26,7 @@ ${conditions}  phase: ${phase}
 `;
 
 const json = (phase: string): string =>
-  JSON.stringify(
-    { apiVersion: 'v1', kind: 'Namespace', status: { conditions: [{ message: '' }], phase } },
-    null,
-    4,
-  );
+  JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', status: { phase } }, null, 4);
 
 const ALL_FALSE = `  NamespaceContentRemaining     False   Tue, 02 Mar 2027 08:00:01 +0000  ContentRemoved          All content successfully removed
   NamespaceFinalizersRemaining  False   Tue, 02 Mar 2027 08:00:01 +0000  ContentHasNoFinalizers  All content-preserving finalizers finished
@@ -42,7 +38,7 @@ it.each([
   ['describe', described('Terminating', ALL_FALSE)],
   ['describe without conditions', described('Terminating')],
   ['only the conditions', ALL_FALSE],
-  ['YAML', yaml('Terminating', 'Namespace', '  conditions:\n  - message: All is removed\n')],
+  ['YAML', yaml('Terminating')],
   ['JSON', json('Terminating')],
   [
     'a table',
