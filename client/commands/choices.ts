@@ -1,13 +1,11 @@
-/** Quick picks of the commands. */
-import { commands, QuickPickItemKind, ThemeIcon, window, workspace } from 'vscode';
-import type { QuickPickItem, Uri } from 'vscode';
+/** Quick picks of a source or a kubeconfig. */
+import { commands, QuickPickItemKind, ThemeIcon, window } from 'vscode';
+import type { QuickPickItem } from 'vscode';
 import { plainText } from '#common/text/escape';
 import * as names from '#protocol/names';
 import type { SourceId } from '#protocol/connections/sources';
-import { menuItems } from '../status/menu';
-import { copyForms, type CopyForm } from '../queries/copies';
+import { withoutIcons } from '../common/withoutIcons';
 import { DEMO, sourceIcon, type KnownSource } from '../connections/knownSource';
-import type { StatusFacts } from '../status/statusText';
 
 type Sources = readonly KnownSource[] | Promise<readonly KnownSource[]>;
 
@@ -106,35 +104,6 @@ export async function chooseKubeconfig(paths: readonly string[]): Promise<string
   return (await window.showQuickPick(items, { title: 'etcd LIST: Remove kubeconfig' }))?.value;
 }
 
-/** Breaks up each `$(x)` in a label, which VS Code would draw as an icon. */
-export function withoutIcons(text: string): string {
-  return text.replaceAll('$(', '$ (');
-}
-
 interface ValueItem<T> extends QuickPickItem {
   readonly value: T;
-}
-
-export async function runFromMenu(facts: StatusFacts, gateOn: boolean): Promise<void> {
-  const items = menuItems(facts, gateOn);
-  const picked = await window.showQuickPick([...items], { title: 'etcd LIST' });
-  if (picked) await commands.executeCommand(picked.command);
-}
-
-export async function chooseQueryFile(files: readonly Uri[]): Promise<Uri | 'new' | undefined> {
-  const items = files.map((value): ValueItem<Uri | 'new'> => ({
-    label: withoutIcons(plainText(workspace.asRelativePath(value))),
-    value,
-  }));
-  items.push({ label: 'New query file', iconPath: new ThemeIcon('new-file'), value: 'new' });
-  const options = { title: 'etcd LIST: Save as query', ignoreFocusOut: true };
-  return (await window.showQuickPick(items, options))?.value;
-}
-
-/** Asks which format to copy a query in; undefined if dismissed. */
-export async function chooseForm(): Promise<CopyForm | undefined> {
-  const forms = Object.entries(copyForms) as [CopyForm, string][];
-  const items = forms.map(([form, label]) => ({ label, form }));
-  const picked = await window.showQuickPick(items, { title: 'etcd LIST: Copy query as' });
-  return picked?.form;
 }

@@ -2,7 +2,7 @@
 import { window } from 'vscode';
 import type { SelectorState } from '#common/text/coverageText';
 import { cellText } from '#common/text/escape';
-import { withoutIcons } from '../commands/choices';
+import { withoutIcons } from '../common/withoutIcons';
 
 export const SHOW_GAPS = 'Show the other selectors';
 

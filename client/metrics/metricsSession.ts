@@ -7,13 +7,13 @@ import {
   type MetricsPageReport,
   type ScrapeSource,
 } from '#protocol/reports/metrics';
+import { defaultQuery } from '#protocol/model';
 import { commands } from '#protocol/names';
 import type { Table } from '#protocol/reports/report';
 import { fits } from '#protocol/messages/schema';
 import type { SourceId } from '#protocol/connections/sources';
 import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
-import { listOfNode } from '../explorer/nodes';
 import type { LspCaller } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
 import type { ResultDocuments } from '../queries/resultDocuments';
@@ -118,7 +118,7 @@ export class MetricsSession extends ReportSession<MetricsPageReport> {
     const stored =
       tables[0].rows.find(({ item }) => item?.resource === resource)?.item?.stored ?? null;
     const counts = stored !== null && { counts: { keys: String(stored) } };
-    setup.panel.explainQuery({ query: listOfNode(objects), ...counts });
+    setup.panel.explainQuery({ query: { ...defaultQuery, resource, namespace: '' }, ...counts });
   }
 }
 

@@ -32,7 +32,7 @@ import { disposeAll, type Subscription } from '../common/emitter';
 import { tokenIn } from '../hover/candidate';
 import { failureOfRequest, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
-import type { LastRun } from '../queries/lastRuns';
+import type { LastRun } from '../common/lastRun';
 import type { StatusStore } from '../status/statusStore';
 import { ColumnChoices } from './columnChoices';
 import { History } from './history';

@@ -4,7 +4,7 @@ import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
 import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/messages/panel';
-import { withoutIcons } from '../commands/choices';
+import { withoutIcons } from '../common/withoutIcons';
 import type { LargeReads } from '../common/largeReads';
 import { openSetting } from '../common/notices';
 import { showCopied } from '../common/statusMessage';

@@ -2,7 +2,7 @@
 import { lacksKinds } from '#protocol/costs/served';
 import type { ListQuery } from '#protocol/model';
 import { refused } from '../lsp/failure';
-import type { LastRun } from './lastRuns';
+import type { LastRun } from '../common/lastRun';
 import { queryNameOf, type Runnable } from './place';
 
 /**

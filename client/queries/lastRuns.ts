@@ -1,23 +1,9 @@
 /** What the last run of each query cost, as long as the window is open. */
 import { createHash } from 'node:crypto';
-import type { Failure } from '#protocol/messages/errors';
-import type { EtcdCost } from '#protocol/costs/etcdCost';
-import type { ListTotal } from '#protocol/model';
 import type { FileRequest } from '#protocol/queries/queryFiles';
 import { Emitter } from '../common/emitter';
+import type { LastRun } from '../common/lastRun';
 import type { ChosenQuery, EditorQueryFile } from './place';
-
-export interface LastRun {
-  /** Milliseconds since 1970 of its end. */
-  readonly at: number;
-  /** The number of the connection that the query ran on; null without one. */
-  readonly connection: number | null;
-  readonly connectionName?: string;
-  /** Absent when it failed before anything was read. */
-  readonly total?: ListTotal;
-  readonly etcdCost?: EtcdCost | undefined;
-  readonly failure?: Failure;
-}
 
 interface KeptRun {
   readonly uri: string;

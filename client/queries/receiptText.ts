@@ -11,7 +11,7 @@ import { measuredPlan } from '#protocol/costs/measuredPlan';
 import { rankedFigure } from '#protocol/costs/rankedFigure';
 import { SOME_KINDS_MISSED } from '#protocol/wording/kindsText';
 import { keysLabel } from '#protocol/wording/planLabels';
-import type { LastRun } from './lastRuns';
+import type { LastRun } from '../common/lastRun';
 
 /**
  * Says in one line when and where a query last ran, and its cost or failure. `now` decides whether the day is

@@ -172,6 +172,8 @@ it('the extension shows messages only through the notices module', () => {
     'metrics/choice.ts',
     'objects/showRecovery.ts',
     'panel/workbench.ts',
+    'queries/choices.ts',
+    'status/runFromMenu.ts',
     'terminal/kubectlTerminal.ts',
   ]);
 });

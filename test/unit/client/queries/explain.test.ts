@@ -1,6 +1,7 @@
 /** Which run of a file's query goes to the Explain tab. */
 import { expect, it, vi } from 'vitest';
-import { LastRuns, type LastRun } from '#client/queries/lastRuns';
+import type { LastRun } from '#client/common/lastRun';
+import { LastRuns } from '#client/queries/lastRuns';
 import { Queries, type QueriesSetup } from '#client/queries/queries';
 import type { FileRequest } from '#protocol/queries/queryFiles';
 import type { QueryToExplain } from '#protocol/queries/queryToExplain';
