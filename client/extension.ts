@@ -15,7 +15,7 @@ import type { InitializationOptions } from '#protocol/messages/lsp';
 import { settingsSection } from '#protocol/names';
 import type { Settings } from '#protocol/settings';
 import { registerMcpServer } from './assistant/mcpProvider';
-import type { WaysComparison } from './compare/comparison';
+import type { WaysComparison } from './reports/compare/comparison';
 import { connectionContextKeys } from './commands/contextKeys';
 import type { Subscription } from './common/emitter';
 import { showWarning } from './common/notices';

@@ -1,22 +1,22 @@
 /** Makes the extension's tabs, trees and documents, and gives each the others that it opens. */
 import type { CoreServices, Services } from './commands/services';
-import { WaysComparison } from './compare/comparison';
+import { WaysComparison } from './reports/compare/comparison';
 import type { RecentTree } from './explorer/recentTree';
-import { AuditPages } from './audit/auditPages';
+import { AuditPages } from './reports/audit/auditPages';
 import { LargeReads } from './common/largeReads';
-import { DoctorSession } from './doctor/doctorSession';
+import { DoctorSession } from './reports/doctor/doctorSession';
 import { Explorer } from './explorer/explorer';
-import { Metrics } from './metrics/metrics';
+import { Metrics } from './reports/metrics/metrics';
 import { ClusterProblems } from './objects/clusterProblems';
 import { HistoryView } from './objects/historyView';
 import { ObjectDocuments } from './objects/objectDocuments';
-import { OverviewSession } from './overview/overviewSession';
+import { OverviewSession } from './reports/overview/overviewSession';
 import { ListPanel } from './panel/listPanel';
 import { createWorkbench } from './panel/workbench';
 import { editorAccess } from './queries/editorAccess';
 import { Queries } from './queries/queries';
 import { ReportPages } from './reports/reportPages';
-import { UsagePanels } from './usage/usagePanels';
+import { UsagePanels } from './reports/usage/usagePanels';
 
 type Reports = Pick<Services, 'metrics' | 'usage' | 'overviews' | 'diagnoses' | 'audits'>;
 

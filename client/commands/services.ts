@@ -2,12 +2,12 @@ import type { ExtensionContext, LogOutputChannel } from 'vscode';
 import type { DoctorReport } from '#protocol/connections/connections';
 import type { OverviewPageReport } from '#protocol/reports/overview';
 import type { SourceId } from '#protocol/connections/sources';
-import type { AuditPages } from '../audit/auditPages';
+import type { AuditPages } from '../reports/audit/auditPages';
 import type { Connections } from '../connections/connections';
 import type { Secrets } from '../connections/secrets';
 import type { Explorer } from '../explorer/explorer';
 import type { LspClient } from '../lsp/lspClient';
-import type { Metrics } from '../metrics/metrics';
+import type { Metrics } from '../reports/metrics/metrics';
 import type { ClusterProblems } from '../objects/clusterProblems';
 import type { HistoryView } from '../objects/historyView';
 import type { ObjectDocuments } from '../objects/objectDocuments';
@@ -17,7 +17,7 @@ import type { Queries } from '../queries/queries';
 import type { ReportPages } from '../reports/reportPages';
 import type { SettingsReader } from '../settings/settings';
 import type { StatusStore } from '../status/statusStore';
-import type { UsagePanels } from '../usage/usagePanels';
+import type { UsagePanels } from '../reports/usage/usagePanels';
 
 /** The parts of the extension that every view builds on. */
 export interface CoreServices {

@@ -8,7 +8,7 @@ import { withoutIcons } from '../common/withoutIcons';
 import type { LargeReads } from '../common/largeReads';
 import { openSetting } from '../common/notices';
 import { showCopied } from '../common/statusMessage';
-import type { WaysComparison } from '../compare/comparison';
+import type { WaysComparison } from '../reports/compare/comparison';
 import { openSection } from '../language/ruleLink';
 import type { HistoryView } from '../objects/historyView';
 import type { ObjectDocuments } from '../objects/objectDocuments';

@@ -7,7 +7,7 @@ import type { LargeReads } from '../common/largeReads';
 import { showProgress, showWarning } from '../common/notices';
 import { showWithRemedy } from '../common/remedies';
 import { copyToClipboard } from '../common/statusMessage';
-import type { WaysComparison } from '../compare/comparison';
+import type { WaysComparison } from '../reports/compare/comparison';
 import type { Connections } from '../connections/connections';
 import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';

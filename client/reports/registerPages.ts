@@ -4,9 +4,9 @@ import { LogPaths } from '#protocol/reports/auditPage';
 import { CompareParams } from '#protocol/reports/compare';
 import { SourceId } from '#protocol/connections/sources';
 import type { Services } from '../commands/services';
-import type { WaysComparison } from '../compare/comparison';
-import { subjectFormat } from '../metrics/subjectFormat';
-import { UsageSubject } from '../usage/usageSession';
+import type { WaysComparison } from './compare/comparison';
+import { subjectFormat } from './metrics/subjectFormat';
+import { UsageSubject } from './usage/usageSession';
 import { formatOf, sourceFormat } from './storedPage';
 
 export function registerPages(services: Services, comparison: WaysComparison): Disposable[] {

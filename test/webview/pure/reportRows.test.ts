@@ -1,7 +1,7 @@
 /** The order of a report's rows, and what they do. */
 import { expect, it, vi } from 'vitest';
-import { ProgramTable } from '../../../webview/audit/programs';
-import { actionOf } from '../../../webview/usage/resourceTree';
+import { ProgramTable } from '../../../webview/reports/audit/programs';
+import { actionOf } from '../../../webview/reports/usage/resourceTree';
 
 it.each([
   ['pods', 'Measure pods'],

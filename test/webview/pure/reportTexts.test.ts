@@ -3,7 +3,7 @@ import { exactly } from '#common/text/estimatedFigure';
 import { describeComparison } from '#explain/compare/describeComparison';
 import { describeForecast } from '#explain/compare/describeForecast';
 import * as reports from '#test/reports/sampleReports';
-import { verdictText as diagnosisText } from '../../../webview/doctor/texts';
+import { verdictText as diagnosisText } from '../../../webview/reports/doctor/texts';
 
 const { forecast, estimates, sample, subject, finishedWay, healthy, broken } = reports;
 

@@ -162,17 +162,17 @@ it('the extension shows messages only through the notices module', () => {
     /showQuickPick/.test(readFileSync(join(root, file), 'utf8')),
   );
   expect(picks.sort()).toEqual([
-    'audit/auditPages.ts',
-    'audit/auditSession.ts',
-    'audit/countingQuery.ts',
     'commands/choices.ts',
     'connections/fieldPrompts.ts',
     'connections/importPrompts.ts',
     'language/pickGap.ts',
-    'metrics/choice.ts',
     'objects/showRecovery.ts',
     'panel/workbench.ts',
     'queries/choices.ts',
+    'reports/audit/auditPages.ts',
+    'reports/audit/auditSession.ts',
+    'reports/audit/countingQuery.ts',
+    'reports/metrics/choice.ts',
     'status/runFromMenu.ts',
     'terminal/kubectlTerminal.ts',
   ]);

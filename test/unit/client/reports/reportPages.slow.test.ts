@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { Uri, type WebviewPanel } from 'vscode';
-import type { MetricsSubject } from '#client/metrics/metricsSession';
-import { subjectFormat } from '#client/metrics/subjectFormat';
+import type { MetricsSubject } from '#client/reports/metrics/metricsSession';
+import { subjectFormat } from '#client/reports/metrics/subjectFormat';
 import { ReportPages } from '#client/reports/reportPages';
 import { ReportSession } from '#client/reports/reportSession';
 import { MAX_STORED_LENGTH } from '#client/reports/storedPage';

@@ -1,5 +1,0 @@
-/** The page "Audit log", in VS Code and as an exported file. */
-import { startSavablePage } from '../report/savedPage';
-import { AuditPage } from './auditPage';
-
-startSavablePage(AuditPage);

@@ -1,5 +1,0 @@
-/** The page "Overview", in VS Code and as an exported file. */
-import { startSavablePage } from '../report/savedPage';
-import { OverviewPage } from './overviewPage';
-
-startSavablePage(OverviewPage);
