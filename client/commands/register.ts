@@ -3,7 +3,7 @@ import { commands, window } from 'vscode';
 import type { Command } from '#protocol/names';
 import { showWarning } from '../common/notices';
 import { showWithRemedy } from '../common/remedies';
-import { failureOfRequest } from '../lsp/failure';
+import { failureOfRequest } from '../common/failure';
 import type { Services } from './services';
 
 /** A handler's argument comes from keybindings and links: it may be anything. */

@@ -9,8 +9,8 @@ import { LISTS_SECRETS } from '#protocol/reports/usage';
 import { askChoice, askText, confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
 import { scopeOfRow } from '../explorer/nodes';
-import { refused } from '../lsp/failure';
-import { chooseConnection, chooseKubeconfig, chooseSource } from './choices';
+import { refused } from '../common/failure';
+import { chooseConnection, chooseKubeconfig, chooseSource } from '../connections/choices';
 import type { Services } from './services';
 
 type Kind = SourceId['kind'];

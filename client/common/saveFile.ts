@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { Uri, window, workspace } from 'vscode';
-import { refused } from '../lsp/failure';
+import { refused } from './failure';
 import { showDone } from './statusMessage';
 
 /** Asks where to save the text. False if the user cancels. */

@@ -9,7 +9,7 @@ import type {
 import type { Failure, FailureCode, FailureError } from '#protocol/messages/errors';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ConnectionSetting } from '#protocol/settings';
-import { cancelledFailure, failureOfRequest } from '../lsp/failure';
+import { cancelledFailure, failureOfRequest } from '../common/failure';
 import type { LspCaller } from '../lsp/lspClient';
 
 /** The input of a failed connection attempt, and why it failed. */

@@ -14,7 +14,7 @@ import {
   type ConnectContextParams,
   type ConnectSnapshotParams,
 } from '#protocol/connections/sources';
-import { cancelledFailure, refused } from '../lsp/failure';
+import { cancelledFailure, refused } from '../common/failure';
 import { hashAddress } from './address';
 import { ConnectionForm, type ConnectionFormSetup, tryToConnect, wentBack } from './connectionForm';
 import { ConnectionGone } from './connectionGone';

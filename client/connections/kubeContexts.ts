@@ -12,7 +12,7 @@ import type { Settings } from '#protocol/settings';
 import { contextSource, sameSource, type SourceId } from '#protocol/connections/sources';
 import type { Subscription } from '../common/emitter';
 import type { Memory } from '../common/memory';
-import { failureOfRequest, refused } from '../lsp/failure';
+import { failureOfRequest, refused } from '../common/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import { distinguishNames } from './distinguishNames';
 import { qualifiedId, type KnownSource } from './knownSource';

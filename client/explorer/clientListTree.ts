@@ -5,7 +5,7 @@ import { thousands } from '#common/text/numbers';
 import { timeOfDay } from '#common/text/time';
 import { selectionText } from '#protocol/wording/queryText';
 import { limitText, listMarks, MAX_CLIENT_LISTS, type ClientRun } from '#protocol/messages/serve';
-import { hasClientListsContext } from '../commands/contextKeys';
+import { hasClientListsContext } from '../common/contextKeys';
 import { runItem } from './recentTree';
 import { runTooltip } from './runText';
 

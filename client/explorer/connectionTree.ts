@@ -5,7 +5,7 @@ import { sameSource } from '#protocol/connections/sources';
 import { disposeAll, type Subscription } from '../common/emitter';
 import type { Connections } from '../connections/connections';
 import type { KubeContexts } from '../connections/kubeContexts';
-import { failureOfRequest } from '../lsp/failure';
+import { failureOfRequest } from '../common/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import { connectionNodes, isUncounted, resourceNodes, keyNodes, partialNodes } from './nodes';

@@ -8,8 +8,8 @@ import type {
   TextDocument,
 } from 'vscode';
 import { hoverCommands } from '#protocol/names';
-import { hasServerHovers } from '../language/serverDocuments';
-import { failureOfRequest } from '../lsp/failure';
+import { hasServerHovers } from '../lsp/serverDocuments';
+import { failureOfRequest } from '../common/failure';
 import type { LspClient } from '../lsp/lspClient';
 import { candidateAt, type HoverCandidate } from './candidate';
 import { errorHover } from './errorHover';

@@ -1,7 +1,7 @@
 /** Tells `when` clauses whether the active editor shows a manifest. */
 import { commands, window, workspace, type TextDocument } from 'vscode';
 import { manifestLanguages } from '#protocol/names';
-import { isManifestContext } from '../commands/contextKeys';
+import { isManifestContext } from '../common/contextKeys';
 import { disposeAll, type Subscription } from '../common/emitter';
 
 /** Lines to search: there may be comments above the first object. */

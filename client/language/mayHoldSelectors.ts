@@ -1,6 +1,6 @@
 /** Decides without parsing whether a document may contain selectors. */
 import { manifestLanguages, queryLanguage, scriptLanguages } from '#protocol/names';
-import { hasCheckedExtension } from './serverDocuments';
+import { hasCheckedExtension } from '../lsp/serverDocuments';
 
 export interface DocumentPreview {
   readonly languageId: string;

@@ -13,7 +13,7 @@ import type {
 } from '#protocol/messages/lsp';
 import type { ConfirmRead } from '#protocol/queries/unlimited';
 import { Emitter } from '../common/emitter';
-import { failureOfRequest } from './failure';
+import { failureOfRequest } from '../common/failure';
 import type { RestartPolicy } from './restartPolicy';
 import type { ServerHooks, ServerLife, StartServer } from './serverLife';
 

@@ -30,9 +30,9 @@ import type {
   RecoverySubject,
 } from '#protocol/messages/historyParams';
 import { commands, views } from '#protocol/names';
-import { hasHistoryContext } from '../commands/contextKeys';
+import { hasHistoryContext } from '../common/contextKeys';
 import { confirmed } from '../common/notices';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import { KeptDeletions } from './keptDeletions';

@@ -27,11 +27,11 @@ import {
   objectScheme,
   objectUri,
 } from '#protocol/messages/storedObject';
-import { isMaskedContext } from '../commands/contextKeys';
+import { isMaskedContext } from '../common/contextKeys';
 import { showInformation, whileBusy } from '../common/notices';
 import { showWithRemedy } from '../common/remedies';
 import type { LspCaller } from '../lsp/lspClient';
-import { failureOfRequest, refused } from '../lsp/failure';
+import { failureOfRequest, refused } from '../common/failure';
 import type { StatusStore } from '../status/statusStore';
 import { firstChangedLine } from './firstChangedLine';
 import { findKind, objectName, objectPath, objectText, SHOW_RECOVERY, tabName } from './objectText';

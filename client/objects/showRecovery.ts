@@ -5,7 +5,7 @@ import { replayQuestion } from '#protocol/reports/history';
 import { RecoverySubject, type RecoverParams } from '#protocol/messages/historyParams';
 import { fits, type TypeOf } from '#protocol/messages/schema';
 import { confirmed, showWarning } from '../common/notices';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { ObjectDocuments } from './objectDocuments';
 

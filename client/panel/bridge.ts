@@ -30,7 +30,7 @@ import type { Connections } from '../connections/connections';
 import type { Memory } from '../common/memory';
 import { disposeAll, type Subscription } from '../common/emitter';
 import { tokenIn } from '../hover/candidate';
-import { failureOfRequest, refused } from '../lsp/failure';
+import { failureOfRequest, refused } from '../common/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { LastRun } from '../common/lastRun';
 import type { StatusStore } from '../status/statusStore';

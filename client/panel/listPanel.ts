@@ -6,7 +6,7 @@ import { panelViewType } from '#protocol/names';
 import type { QueryToExplain } from '#protocol/queries/queryToExplain';
 import type { TokenToInspect } from '#protocol/messages/token';
 import type { Bridge, BridgeSetup, GivenQuery } from './bridge';
-import { loadPage, nextEvent } from './loadPage';
+import { loadPage, nextEvent } from '../common/loadPage';
 import { packMessage } from './packMessage';
 
 interface Open {

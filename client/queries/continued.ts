@@ -1,7 +1,7 @@
 /** Puts the token of an earlier query's run in the place of `{{name.continue}}`. */
 import { lacksKinds } from '#protocol/costs/served';
 import type { ListQuery } from '#protocol/model';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import type { LastRun } from '../common/lastRun';
 import { queryNameOf, type Runnable } from './place';
 

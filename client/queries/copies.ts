@@ -2,7 +2,7 @@
 import type { ConnectionHandle } from '#protocol/messages/handle';
 import type { ListQuery, QueryCommands } from '#protocol/model';
 import type { FileRequest } from '#protocol/queries/queryFiles';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import type { LspCaller } from '../lsp/lspClient';
 
 export type CopyForm = Exclude<keyof QueryCommands, 'queryFile'>;

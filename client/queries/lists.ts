@@ -6,7 +6,7 @@ import { checkThenList } from '#protocol/queries/checkThenList';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { ConfirmRead } from '#protocol/queries/unlimited';
-import { cancelledFailure, refused } from '../lsp/failure';
+import { cancelledFailure, refused } from '../common/failure';
 import type { LspClient } from '../lsp/lspClient';
 
 export interface QueryListOptions extends WithHandle {

@@ -5,7 +5,7 @@ import type { ConnectionHandle } from '#protocol/messages/handle';
 import { contextSource, sameSource } from '#protocol/connections/sources';
 import { OTHER_KUBECONFIG, type FileRequest } from '#protocol/queries/queryFiles';
 import type { Connections } from '../connections/connections';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 
 export class NamedContexts {
   constructor(private readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen'>) {}

@@ -3,7 +3,7 @@ import { cellText } from '#common/text/escape';
 import { QueryPlace } from '#protocol/queries/queryFiles';
 import type { FileQueries, FileQuery, FileRequest } from '#protocol/queries/queryFiles';
 import { fits } from '#protocol/messages/schema';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import type { LspCaller } from '../lsp/lspClient';
 
 /** Where the user is in the active editor. */

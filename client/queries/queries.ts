@@ -15,14 +15,14 @@ import type { StatusStore } from '../status/statusStore';
 import { chooseForm } from './choices';
 import { continuedAlone } from './continued';
 import { copyForms, copyText, type CopyForm } from './copies';
-import { editorAccess } from './editorAccess';
+import { editorAccess } from '../status/editorAccess';
 import { LastRuns } from './lastRuns';
 import { Lists } from './lists';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import { NamedContexts } from './namedContexts';
 import { CHANGED, QueryFiles, runnable, type ChosenQuery, type Cursor } from './place';
 import { ReceiptLenses } from './receiptLenses';
-import { ResultDocuments, resultPages } from './resultDocuments';
+import { ResultDocuments, resultPages } from '../results/resultDocuments';
 import { RunMarks } from './runMarks';
 import { QueryRunner } from './runner';
 

@@ -6,7 +6,7 @@ import type { FileRequest } from '#protocol/queries/queryFiles';
 import { queryText } from '#protocol/wording/queryText';
 import type { Shown } from '../common/notices';
 import type { GivenQuery } from '../panel/bridge';
-import { askForHandle, type EditorAccess } from './access';
+import { askForHandle, type EditorAccess } from '../status/access';
 import { continuedAlone, type ContinuedOutcome } from './continued';
 import type { LastRuns } from './lastRuns';
 import type { Lists } from './lists';
@@ -18,7 +18,7 @@ import {
   type QueryFiles,
   type Runnable,
 } from './place';
-import type { ResultDocuments, ResultPage } from './resultDocuments';
+import type { ResultDocuments, ResultPage } from '../results/resultDocuments';
 import type { RunMarks } from './runMarks';
 import { runWarnings } from './runWarnings';
 import { Sheet, type RunFailure, type SheetParts } from './sheet';

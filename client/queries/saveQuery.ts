@@ -3,7 +3,7 @@ import { Selection, ViewColumn, window, workspace } from 'vscode';
 import type { TextDocument, TextEditor, Uri } from 'vscode';
 import { queryLanguage } from '#protocol/names';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 import { chooseQueryFile } from './choices';
 
 export const MAX_QUERY_FILES = 200;

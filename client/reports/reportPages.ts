@@ -2,7 +2,7 @@
 import { ViewColumn, window, type Disposable, type Uri, type WebviewPanel } from 'vscode';
 import type { ReportKind } from '#protocol/names';
 import type { StoreMessage } from '#protocol/reports/report';
-import { loadPage, nextEvent } from '../panel/loadPage';
+import { loadPage, nextEvent } from '../common/loadPage';
 import type { ReportSession, ReportTab } from './reportSession';
 import { limitSize, pageKey, readStoredPage, type SubjectFormat } from './storedPage';
 

@@ -8,7 +8,7 @@ import { fits } from '#protocol/messages/schema';
 import { openSetting } from '../common/notices';
 import { enterPassword, reopenSnapshot } from '../common/remedies';
 import { ConnectionGone } from '../connections/connectionGone';
-import { failureOfRequest } from '../lsp/failure';
+import { failureOfRequest } from '../common/failure';
 import type { StoredReading, StoredPage } from './storedPage';
 
 export interface ReportTab<Report> {

@@ -4,7 +4,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import type { NoneLeft } from '#common/collections/noneLeft';
 import { plainText } from '#common/text/escape';
 import type { ConnectionSetting } from '#protocol/settings';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 
 export interface Surroundings {
   readonly env: Readonly<Record<string, string | undefined>>;

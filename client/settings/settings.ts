@@ -8,7 +8,7 @@ import {
   type FeatureGate,
   type Settings,
 } from '#protocol/settings';
-import { refused } from '../lsp/failure';
+import { refused } from '../common/failure';
 
 /** The setting of the extension Kubernetes Tools. */
 export const toolsSetting = 'vs-kubernetes';

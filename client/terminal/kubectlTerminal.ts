@@ -7,9 +7,9 @@ import { FailureError } from '#protocol/messages/errors';
 import type { ServeParams } from '#protocol/messages/serve';
 import { disposeAll } from '../common/emitter';
 import { showInformation } from '../common/notices';
-import { failureOfRequest, refused } from '../lsp/failure';
+import { failureOfRequest, refused } from '../common/failure';
 import type { LspClient } from '../lsp/lspClient';
-import { canRun, type EditorAccess } from '../queries/access';
+import { canRun, type EditorAccess } from '../status/access';
 
 type Server = Pick<LspClient, 'request' | 'serveStarted'>;
 

@@ -3,7 +3,7 @@ import {
   isConnectedContext,
   isManifestContext,
   isMaskedContext,
-} from '../../client/commands/contextKeys';
+} from '../../client/common/contextKeys';
 import { commands } from '../../server/protocol/names';
 import {
   AUDIT_LOG,

@@ -1,5 +1,5 @@
 /** The `when` clauses that are long or used more than once. */
-import { lacksKeysContext } from '../../client/commands/contextKeys';
+import { lacksKeysContext } from '../../client/common/contextKeys';
 import { queryLanguage } from '../../server/protocol/names';
 
 export const TRUSTED = 'isWorkspaceTrusted';

@@ -1,5 +1,5 @@
 /** The views, their containers, and what an empty view shows. */
-import { hasClientListsContext, hasHistoryContext } from '../../client/commands/contextKeys';
+import { hasClientListsContext, hasHistoryContext } from '../../client/common/contextKeys';
 import { views } from '../../server/protocol/names';
 import { TRUSTED } from './conditions';
 import { commandLink, type ViewName } from './names';

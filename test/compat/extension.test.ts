@@ -10,7 +10,7 @@ import {
   StreamMessageWriter,
 } from 'vscode-jsonrpc/node';
 import manifest from '../../package.json';
-import { isConnectedContext } from '#client/commands/contextKeys';
+import { isConnectedContext } from '#client/common/contextKeys';
 import { hashAddress } from '#client/connections/address';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { KubeContexts, type KubeContextsSetup } from '#client/connections/kubeContexts';

@@ -8,7 +8,7 @@ import {
   connectionContextKeys,
   isManifestContext,
   isMaskedContext,
-} from '#client/commands/contextKeys';
+} from '#client/common/contextKeys';
 import { menuItems } from '#client/status/menu';
 import { declaredCommands } from '../../generate/contributes/commands';
 import { IN_OBJECT, IN_QUERIES } from '../../generate/contributes/conditions';

@@ -1,8 +1,8 @@
 /** The pages "Audit log", one for each choice of logs. */
 import { Uri, window } from 'vscode';
 import type { AuditPageReport } from '#protocol/reports/auditPage';
-import { refused } from '../../lsp/failure';
-import { ResultDocuments, type ResultKind } from '../../queries/resultDocuments';
+import { refused } from '../../common/failure';
+import { ResultDocuments, type ResultKind } from '../../results/resultDocuments';
 import { ReportPages } from '../reportPages';
 import { openCountingQuery } from './countingQuery';
 import { AuditSession, type AuditSetup, type Logs } from './auditSession';

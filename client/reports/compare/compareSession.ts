@@ -14,9 +14,9 @@ import {
 import { FailureError } from '#protocol/messages/errors';
 import { listText } from '#protocol/wording/queryText';
 import { fits } from '#protocol/messages/schema';
-import { refused } from '../../lsp/failure';
+import { refused } from '../../common/failure';
 import type { LspClient } from '../../lsp/lspClient';
-import { askForHandle, type EditorAccess } from '../../queries/access';
+import { askForHandle, type EditorAccess } from '../../status/access';
 import { followRun } from '../followRun';
 import { ReportSession, type ReportTab } from '../reportSession';
 

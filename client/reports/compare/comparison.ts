@@ -2,8 +2,8 @@
 import type { Uri } from 'vscode';
 import type { CompareParams, CompareReport } from '#protocol/reports/compare';
 import type { ListQuery } from '#protocol/model';
-import { refused } from '../../lsp/failure';
-import { canRun } from '../../queries/access';
+import { refused } from '../../common/failure';
+import { canRun } from '../../status/access';
 import { ReportPages } from '../reportPages';
 import { CompareSession, type CompareSetup } from './compareSession';
 

@@ -7,7 +7,7 @@ import type {
   Position,
   TextDocument,
 } from 'vscode';
-import { failureOfRequest } from '../../lsp/failure';
+import { failureOfRequest } from '../../common/failure';
 import type { LspCaller } from '../../lsp/lspClient';
 import { besideLine, familyLines, isFamilyLine, type FamilyLine } from './familyLines';
 

@@ -4,7 +4,7 @@ import type { Uri } from 'vscode';
 import type { MetricsPageReport, MetricsRead } from '#protocol/reports/metrics';
 import type { SourceId } from '#protocol/connections/sources';
 import { qualifiedId } from '../../connections/knownSource';
-import { ResultDocuments, type ResultKind } from '../../queries/resultDocuments';
+import { ResultDocuments, type ResultKind } from '../../results/resultDocuments';
 import { ReportPages } from '../reportPages';
 import { chooseTexts } from './choice';
 import { MetricHovers } from './metricHover';

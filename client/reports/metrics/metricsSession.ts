@@ -16,7 +16,7 @@ import { copyToClipboard } from '../../common/statusMessage';
 import type { Connections } from '../../connections/connections';
 import type { LspCaller } from '../../lsp/lspClient';
 import type { ListPanel } from '../../panel/listPanel';
-import type { ResultDocuments } from '../../queries/resultDocuments';
+import type { ResultDocuments } from '../../results/resultDocuments';
 import { ReportSession, type ReportTab } from '../reportSession';
 import type { ChosenTexts } from './choice';
 import { chosenName, handOver, type ChosenText } from './sources';

@@ -28,7 +28,7 @@ import {
 } from '#protocol/reports/usage';
 import { confirmed } from '../../common/notices';
 import type { Connections } from '../../connections/connections';
-import { cancelledFailure, failureOfRequest, refused } from '../../lsp/failure';
+import { cancelledFailure, failureOfRequest, refused } from '../../common/failure';
 import type { LspClient } from '../../lsp/lspClient';
 import type { ObjectDocuments } from '../../objects/objectDocuments';
 import { followRun } from '../followRun';

@@ -6,7 +6,7 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 import { findChromium } from '../../e2e/codeServers.mjs';
 import { requireOrSkip } from '#test/requireOrSkip';
 import { waitFor } from '#test/waitFor';
-import { webviewHtml } from '#client/panel/html';
+import { webviewHtml } from '#client/common/html';
 import type { Message } from '#protocol/messages/panelRpc';
 import * as data from './data';
 import { ScriptedHost } from './host';

@@ -1,7 +1,7 @@
 /** A report page in Chromium, in the document that the extension gives VS Code. */
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { webviewHtml } from '#client/panel/html';
+import { webviewHtml } from '#client/common/html';
 import type { ReportStatus } from '#protocol/reports/report';
 import { applyTheme, patienceMs, root } from './browser';
 import { addLag } from './lag';

@@ -162,12 +162,11 @@ it('the extension shows messages only through the notices module', () => {
     /showQuickPick/.test(readFileSync(join(root, file), 'utf8')),
   );
   expect(picks.sort()).toEqual([
-    'commands/choices.ts',
+    'connections/choices.ts',
     'connections/fieldPrompts.ts',
     'connections/importPrompts.ts',
     'language/pickGap.ts',
     'objects/showRecovery.ts',
-    'panel/workbench.ts',
     'queries/choices.ts',
     'reports/audit/auditPages.ts',
     'reports/audit/auditSession.ts',
@@ -175,5 +174,6 @@ it('the extension shows messages only through the notices module', () => {
     'reports/metrics/choice.ts',
     'status/runFromMenu.ts',
     'terminal/kubectlTerminal.ts',
+    'workbench.ts',
   ]);
 });

@@ -4,7 +4,7 @@ import type { Prompts } from '#client/connections/connectionPrompts';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
 import { Secrets } from '#client/connections/secrets';
-import { refused } from '#client/lsp/failure';
+import { refused } from '#client/common/failure';
 import { expandConnection } from '#client/settings/expand';
 import { FailureError, type Failure } from '#protocol/messages/errors';
 import type { ConnectParams } from '#protocol/model';

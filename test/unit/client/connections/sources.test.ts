@@ -5,7 +5,7 @@ import { Connections, type ConnectionsSetup } from '#client/connections/connecti
 import { DEMO, recordedSource, sourceIn } from '#client/connections/knownSource';
 import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
 import { labelContexts } from '#client/connections/labelContexts';
-import { refused } from '#client/lsp/failure';
+import { refused } from '#client/common/failure';
 import { FailureError } from '#protocol/messages/errors';
 import { defaultSettings, type Settings } from '#protocol/settings';
 import { contextSource, type SourceId } from '#protocol/connections/sources';

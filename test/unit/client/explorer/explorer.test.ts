@@ -12,7 +12,7 @@ vi.mock('vscode', () => import('#test/vscode/fake'));
 vi.mock('#client/explorer/connectionTree', () => ({ ConnectionTree: vi.fn() }));
 vi.mock('#client/explorer/queryTree', () => ({ QueryTree: vi.fn() }));
 vi.mock('#client/explorer/clientListTree', () => ({ ClientListTree: vi.fn() }));
-vi.mock('#client/queries/editorAccess', () => ({
+vi.mock('#client/status/editorAccess', () => ({
   editorAccess: (facts: unknown) => ({ facts: () => facts, ask: vi.fn() }),
 }));
 

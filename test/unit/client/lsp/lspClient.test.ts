@@ -3,7 +3,7 @@ import { LspClient } from '#client/lsp/lspClient';
 import { maxRestarts, RestartPolicy } from '#client/lsp/restartPolicy';
 import type { ServerHooks, ServerLife } from '#client/lsp/serverLife';
 import { redact } from '#client/lsp/redact';
-import { failureOfRequest } from '#client/lsp/failure';
+import { failureOfRequest } from '#client/common/failure';
 import { FailureError } from '#protocol/messages/errors';
 import { connected, handle } from '../support';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { canRun, type EditorAccess } from '#client/queries/access';
+import { canRun, type EditorAccess } from '#client/status/access';
 import { continued, continuedAlone, type ContinuedOutcome } from '#client/queries/continued';
 import { copyText } from '#client/queries/copies';
 import { Lists } from '#client/queries/lists';

@@ -1,7 +1,7 @@
 /** How the results of a run point back to the query file. */
 import { expect, it, vi } from 'vitest';
-import { showQueryLine } from '#client/queries/queryLinks';
-import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
+import { showQueryLine } from '#client/results/queryLinks';
+import { ResultDocuments, resultPages } from '#client/results/resultDocuments';
 import { RunMarks } from '#client/queries/runMarks';
 import {
   diagnostics,

@@ -8,7 +8,7 @@ import { QueryRunner, type RunnerParts } from '#client/queries/runner';
 import { MAX_ROWS } from '#client/queries/resultText';
 import type { Shown } from '#client/common/notices';
 import { seededRandom } from '#common/collections/seededRandom';
-import { cancelledFailure, refused } from '#client/lsp/failure';
+import { cancelledFailure, refused } from '#client/common/failure';
 import type { SourceId } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListEvent, ListParams } from '#protocol/model';

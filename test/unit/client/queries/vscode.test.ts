@@ -4,7 +4,7 @@ import type { TextDocument } from 'vscode';
 import { LastRuns } from '#client/queries/lastRuns';
 import { Queries, type QueriesSetup } from '#client/queries/queries';
 import { ReceiptLenses } from '#client/queries/receiptLenses';
-import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
+import { ResultDocuments, resultPages } from '#client/results/resultDocuments';
 import { RunMarks } from '#client/queries/runMarks';
 import { newQueryFile } from '#client/queries/saveQuery';
 import { FailureError } from '#protocol/messages/errors';

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { Emitter } from '#client/common/emitter';
 import { ClientListTree } from '#client/explorer/clientListTree';
-import { refused } from '#client/lsp/failure';
-import type { EditorAccess } from '#client/queries/access';
+import { refused } from '#client/common/failure';
+import type { EditorAccess } from '#client/status/access';
 import { openKubectlTerminal } from '#client/terminal/kubectlTerminal';
 import { defaultQuery } from '#protocol/model';
 import { MAX_CLIENT_LISTS, type ClientRun, type ServeStarted } from '#protocol/messages/serve';

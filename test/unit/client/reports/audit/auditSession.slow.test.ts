@@ -4,8 +4,8 @@ import { AuditSession, type Logs } from '#client/reports/audit/auditSession';
 import { Emitter } from '#client/common/emitter';
 import { ConnectionGone } from '#client/connections/connectionGone';
 import { DEMO } from '#client/connections/knownSource';
-import { refused } from '#client/lsp/failure';
-import type { EditorAccess } from '#client/queries/access';
+import { refused } from '#client/common/failure';
+import type { EditorAccess } from '#client/status/access';
 import type { AuditParams, AuditProgress, AuditRequestsParams } from '#protocol/reports/auditPage';
 import { sameSource, type SourceId } from '#protocol/connections/sources';
 import { window } from '#test/vscode/fake';
@@ -13,7 +13,7 @@ import { FakeServer, handle } from '../../support';
 
 const mocks = vi.hoisted(() => ({ chooseSource: vi.fn(), saveFile: vi.fn() }));
 vi.mock('vscode', () => import('#test/vscode/fake'));
-vi.mock('#client/commands/choices', () => mocks);
+vi.mock('#client/connections/choices', () => mocks);
 vi.mock('#client/common/saveFile', () => mocks);
 vi.mock('#common/reports/savedPage', async (original) => ({
   ...(await original<object>()),

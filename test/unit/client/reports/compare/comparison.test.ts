@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '#client/common/emitter';
 import { CompareSession } from '#client/reports/compare/compareSession';
-import type { EditorAccess } from '#client/queries/access';
+import type { EditorAccess } from '#client/status/access';
 import type { CompareProgress, CompareReport } from '#protocol/reports/compare';
 import { compared, forecastWithoutStream as forecast } from '#test/reports/sampleReports';
 import { FakeServer, query } from '../../support';

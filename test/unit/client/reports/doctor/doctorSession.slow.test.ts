@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { ConnectionGone } from '#client/connections/connectionGone';
 import type { Connections } from '#client/connections/connections';
 import { DoctorSession } from '#client/reports/doctor/doctorSession';
-import { cancelledFailure } from '#client/lsp/failure';
+import { cancelledFailure } from '#client/common/failure';
 import { commands } from '#test/vscode/fake';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
-import { cancelledFailure, refused } from '#client/lsp/failure';
+import { cancelledFailure, refused } from '#client/common/failure';
 import { MetricsSession, type MetricsSubject } from '#client/reports/metrics/metricsSession';
 import type { MetricsPageReport } from '#protocol/reports/metrics';
 import type { ReportMessage } from '#protocol/reports/report';

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '#client/common/emitter';
-import { refused } from '#client/lsp/failure';
+import { refused } from '#client/common/failure';
 import { OverviewSession } from '#client/reports/overview/overviewSession';
 import type { Overview, OverviewPageReport, OverviewProgress } from '#protocol/reports/overview';
 import type { ReportMessage } from '#protocol/reports/report';

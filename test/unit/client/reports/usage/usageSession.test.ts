@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '#client/common/emitter';
 import { ConnectionGone } from '#client/connections/connectionGone';
-import { refused } from '#client/lsp/failure';
+import { refused } from '#client/common/failure';
 import { formatOf, pageKey, readStoredPage, sourceFormat } from '#client/reports/storedPage';
 import { UsageSession, UsageSubject } from '#client/reports/usage/usageSession';
 import { FailureError } from '#protocol/messages/errors';

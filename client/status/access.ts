@@ -1,8 +1,8 @@
 /** Whether lists can be run now; a user who is not connected may connect first. */
 import { takeHandle, type ConnectionHandle } from '#protocol/messages/handle';
 import { untrusted } from '../connections/connections';
-import { refused } from '../lsp/failure';
-import type { StatusFacts } from '../status/statusText';
+import { refused } from '../common/failure';
+import type { StatusFacts } from './statusText';
 
 export type ConnectWay = 'choose' | 'demo' | 'trust';
 

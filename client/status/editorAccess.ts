@@ -2,7 +2,7 @@
 import { commands } from 'vscode';
 import { commands as names } from '#protocol/names';
 import { showInformation } from '../common/notices';
-import type { StatusStore } from '../status/statusStore';
+import type { StatusStore } from './statusStore';
 import type { EditorAccess } from './access';
 
 const commandIds = {

@@ -5,7 +5,7 @@ import { plainText } from '#common/text/escape';
 import * as names from '#protocol/names';
 import type { SourceId } from '#protocol/connections/sources';
 import { withoutIcons } from '../common/withoutIcons';
-import { DEMO, sourceIcon, type KnownSource } from '../connections/knownSource';
+import { DEMO, sourceIcon, type KnownSource } from './knownSource';
 
 type Sources = readonly KnownSource[] | Promise<readonly KnownSource[]>;
 

@@ -3,11 +3,11 @@ import type { Disposable } from 'vscode';
 import { LogPaths } from '#protocol/reports/auditPage';
 import { CompareParams } from '#protocol/reports/compare';
 import { SourceId } from '#protocol/connections/sources';
-import type { Services } from '../commands/services';
-import type { WaysComparison } from './compare/comparison';
-import { subjectFormat } from './metrics/subjectFormat';
-import { UsageSubject } from './usage/usageSession';
-import { formatOf, sourceFormat } from './storedPage';
+import type { Services } from './services';
+import type { WaysComparison } from '../reports/compare/comparison';
+import { subjectFormat } from '../reports/metrics/subjectFormat';
+import { UsageSubject } from '../reports/usage/usageSession';
+import { formatOf, sourceFormat } from '../reports/storedPage';
 
 export function registerPages(services: Services, comparison: WaysComparison): Disposable[] {
   const { context, connections, overviews, usage, audits, metrics, diagnoses } = services;

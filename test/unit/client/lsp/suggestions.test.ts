@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { CancellationToken, CompletionList, Position, Range, TextDocument } from 'vscode';
-import { Suggestions } from '#client/language/suggestions';
+import { Suggestions } from '#client/lsp/suggestions';
 import { enterEndsLine } from '#protocol/names';
 import { commands, fire, window } from '#test/vscode/fake';
 

@@ -4,17 +4,17 @@ import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
 import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/messages/panel';
-import { withoutIcons } from '../common/withoutIcons';
-import type { LargeReads } from '../common/largeReads';
-import { openSetting } from '../common/notices';
-import { showCopied } from '../common/statusMessage';
-import type { WaysComparison } from '../reports/compare/comparison';
-import { openSection } from '../language/ruleLink';
-import type { HistoryView } from '../objects/historyView';
-import type { ObjectDocuments } from '../objects/objectDocuments';
-import { saveFile } from '../common/saveFile';
-import { saveQuery } from '../queries/saveQuery';
-import type { Workbench } from './bridge';
+import { withoutIcons } from './common/withoutIcons';
+import type { LargeReads } from './common/largeReads';
+import { openSetting } from './common/notices';
+import { showCopied } from './common/statusMessage';
+import type { WaysComparison } from './reports/compare/comparison';
+import { openSection } from './lsp/ruleLink';
+import type { HistoryView } from './objects/historyView';
+import type { ObjectDocuments } from './objects/objectDocuments';
+import { saveFile } from './common/saveFile';
+import { saveQuery } from './queries/saveQuery';
+import type { Workbench } from './panel/bridge';
 
 const filters: Record<ExportFormat, Record<string, string[]>> = {
   csv: { CSV: ['csv'] },

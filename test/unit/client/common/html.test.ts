@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { contentPolicy, webviewHtml } from '#client/panel/html';
+import { contentPolicy, webviewHtml } from '#client/common/html';
 
 const parts = {
   cspSource: 'https://*.vscode-cdn.net',

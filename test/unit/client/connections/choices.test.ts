@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { chooseConnection } from '#client/commands/choices';
+import { chooseConnection } from '#client/connections/choices';
 import { commands, pick, window } from '#test/vscode/fake';
 
 vi.mock('vscode', () => import('#test/vscode/fake'));
