@@ -25,8 +25,8 @@ import { listToCopy } from '../../webview/panel/export/listToCopy';
 import { hasCommand } from '../../webview/panel/export/outputs';
 import { emptyQuery } from '../../webview/panel/query/query';
 import { hasNextPage } from '../../webview/panel/run/run';
-import { initialState } from '../../webview/panel/state';
-import { Store } from '../../webview/panel/store';
+import { initialState } from '../../webview/panel/state/state';
+import { Store } from '../../webview/panel/state/store';
 import { pathOf, startOwnCluster } from './ownCluster';
 
 const FORMS = ['kubectl', 'kubectlRaw', 'apiPath', 'etcdctl', 'etcdList'] as const;

@@ -17,8 +17,8 @@ import { runCommand } from '#test/processes/inProcess';
 import { connectTo, query, useServer, type Client } from '#test/processes/lspClient';
 import { Controller } from '../../webview/panel/controller';
 import type { Run } from '../../webview/panel/run/run';
-import { initialState } from '../../webview/panel/state';
-import { Store } from '../../webview/panel/store';
+import { initialState } from '../../webview/panel/state/state';
+import { Store } from '../../webview/panel/state/store';
 import { ownReadsText } from '../../webview/panel/run/totalsText';
 import { planText } from '#test/planText';
 

@@ -1,6 +1,6 @@
 import 'vscode-jsonrpc/browser';
 import { startWebview } from './page';
-import { registerToolkit } from './toolkit';
+import { registerToolkit } from './views/controls/toolkit';
 
 registerToolkit();
 const root = document.querySelector<HTMLElement>('main');

@@ -4,13 +4,13 @@ import type { PanelClient } from '#protocol/messages/panelRpc';
 import { followContextNamespace } from './query/contextNamespace';
 import { Controller } from './controller';
 import { FocusKeeper } from './views/query/focus';
-import { connectHost, type VsCodeApi } from './host';
-import { listeners } from './listeners';
+import { connectHost, type VsCodeApi } from './host/host';
+import { listeners } from './host/listeners';
 import { listenForPaste } from './query/paste';
 import { isRunning } from './run/run';
-import { readSaved, savedParts, savedState } from './savedState';
-import { initialState } from './state';
-import { Store } from './store';
+import { readSaved, savedParts, savedState } from './state/savedState';
+import { initialState } from './state/state';
+import { Store } from './state/store';
 import { connectTrail } from './views/query/back';
 import { Banners, focusBanner } from './views/run/banner';
 import { Chart } from './views/chart/chart';
@@ -30,7 +30,7 @@ import { TotalsView } from './views/run/totals';
 import { RequestsTab } from './views/chart/requestsTab';
 import type { ViewProps } from './views/view';
 import { WatchCacheList } from './views/watch/watchCaches';
-import type { PanelState } from './panelState';
+import type { PanelState } from './state/panelState';
 
 interface PanelProps extends ViewProps {
   readonly grid: Grid;

@@ -5,7 +5,7 @@ import { defaultQuery } from '#protocol/model';
 import type { EncodeTokenParams } from '#protocol/messages/token';
 import { FailureError } from '#protocol/messages/errors';
 import { waitFor } from '#test/waitFor';
-import { maxSavedText } from '../../../webview/panel/savedState';
+import { maxSavedText } from '../../../webview/panel/state/savedState';
 import {
   launch,
   noBrowser,

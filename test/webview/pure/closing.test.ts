@@ -3,9 +3,9 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { takeHandle } from '#protocol/messages/handle';
 import { Controller } from '../../../webview/panel/controller';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { connectHost } from '../../../webview/panel/host';
-import { initialState } from '../../../webview/panel/state';
-import { Store } from '../../../webview/panel/store';
+import { connectHost } from '../../../webview/panel/host/host';
+import { initialState } from '../../../webview/panel/state/state';
+import { Store } from '../../../webview/panel/state/store';
 
 /** A window that counts its listeners. */
 class FakeWindow {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { emptyQuery } from '../../../webview/panel/query/query';
-import { shortExcerpt, smallerQuery, suggestedLimit } from '../../../webview/panel/texts';
+import { shortExcerpt, smallerQuery, suggestedLimit } from '../../../webview/panel/state/texts';
 
 describe('texts', () => {
   it.each([

@@ -1,10 +1,10 @@
 /** When Alt+PageDown fetches a page, and when the panel leaves the key to VS Code. */
 import { afterEach, expect, it, vi } from 'vitest';
-import type { PanelState } from '../../../webview/panel/panelState';
+import type { PanelState } from '../../../webview/panel/state/panelState';
 import { emptyQuery } from '../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../webview/panel/run/run';
-import { initialState } from '../../../webview/panel/state';
-import { Store } from '../../../webview/panel/store';
+import { initialState } from '../../../webview/panel/state/state';
+import { Store } from '../../../webview/panel/state/store';
 import { connectNextPage } from '../../../webview/panel/views/rows/nextPageKey';
 import { noWatch } from '../../../webview/panel/watch/watchState';
 import * as data from '../support/data';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readSaved } from '../../../webview/panel/savedState';
-import { initialState } from '../../../webview/panel/state';
+import { readSaved } from '../../../webview/panel/state/savedState';
+import { initialState } from '../../../webview/panel/state/state';
 import { emptyQuery } from '../../../webview/panel/query/query';
 
 const read = (saved: unknown) =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messageBesideFixes } from '../../../webview/panel/texts';
+import { messageBesideFixes } from '../../../webview/panel/state/texts';
 
 it.each([
   ['Did you mean nginx? (2 Pods)', 'No Pod has app=ngnix.'],

@@ -4,7 +4,7 @@
  */
 import 'vscode-jsonrpc/browser';
 import { startWebview } from '../../../webview/panel/page';
-import { registerToolkit } from '../../../webview/panel/toolkit';
+import { registerToolkit } from '../../../webview/panel/views/controls/toolkit';
 
 registerToolkit();
 window.startPanel = () => {

@@ -11,7 +11,7 @@ import type { Extent, ListToRun } from '#protocol/queries/panelList';
 import type { QueryClient } from '#protocol/queries/queryToExplain';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import { hasSkipped } from '#protocol/costs/served';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import { figuresOf } from '../run/pinnedRun';
 import { isElsewhere, type Run } from '../run/run';
 import { sum } from '../run/runPages';

@@ -21,15 +21,15 @@ import { sameQuery } from '#protocol/queries/sameQuery';
 import { joinEtcdPages, joinPageServers, type EtcdCost } from '#protocol/costs/etcdCost';
 import { isServed, type ServedTotal } from '#protocol/costs/served';
 import type { ExplainState } from './explainState';
-import { failureOfError } from '../failures';
+import { failureOfError } from '../host/failures';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { Latest } from '../latest';
+import { Latest } from '../host/latest';
 import { figuresOf } from '../run/pinnedRun';
 import { completePages, wholeEtcdCost, type Run } from '../run/run';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import { hasSeveralLists } from '../run/whyRun';
 import { givenByRun, givenByTotal } from './estimateFromRun';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 
 /** The inputs of an answer. */
 interface Subject {

@@ -8,7 +8,7 @@ import {
 } from '#protocol/queries/copyForms';
 import type { Extent } from '#protocol/queries/panelList';
 import { exactRevision } from '#protocol/wording/queryText';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import type { Run } from '../run/run';
 import { listOfRun, shownList } from '../run/shownList';
 

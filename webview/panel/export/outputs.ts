@@ -5,7 +5,7 @@ import { lacksKinds } from '#protocol/costs/served';
 import { takeHandle } from '#protocol/messages/handle';
 import type { CommandsParams, ListQuery, QueryCommands } from '#protocol/model';
 import type { ExportFormat } from '#protocol/messages/panel';
-import { attempt, reportOtherConnection } from '../failures';
+import { attempt, reportOtherConnection } from '../host/failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { listToCopy, type ListToCopy } from './listToCopy';
@@ -13,9 +13,9 @@ import { shownLabels } from '../rows/labelColumns';
 import { lacksToken } from '../run/shownList';
 import { sourceText } from '../query/sourceChoices';
 import { clusterKey, handleOfRun, listsEveryKind, wholeEtcdCost, type Run } from '../run/run';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import type { CopiedTable } from './tableText';
-import { connectFirst, noCommand, tokenNotStored } from '../texts';
+import { connectFirst, noCommand, tokenNotStored } from '../state/texts';
 
 /**
  * Whether a run can be copied as this kind of command. A tool must be able to name the run's source.

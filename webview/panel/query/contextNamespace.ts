@@ -2,7 +2,7 @@
 import { takeHandle } from '#protocol/messages/handle';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { Controller } from '../controller';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 
 export function followContextNamespace(controller: Controller, rpc: PanelClient): void {
   const { store } = controller;

@@ -4,7 +4,7 @@ import { isTooOldForPages } from '#protocol/kubernetes';
 import { etcdPagesOf } from '#protocol/costs/etcdCost';
 import type { ListQuery } from '#protocol/model';
 import { doublingQuery } from './doublingQuery';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import { emptyQuery, setOptions } from './query';
 import { isElsewhere, type Run } from '../run/run';
 import { selectorsOf } from '../run/runPages';

@@ -1,6 +1,6 @@
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListQuery } from '#protocol/model';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import { isOfOtherSource } from '../run/run';
 
 /** The query for a new connection, without the revision and the token that belong to the source before. */

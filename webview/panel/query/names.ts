@@ -5,9 +5,9 @@ import { takeHandle } from '#protocol/messages/handle';
 import type { KeyEntry } from '#protocol/messages/explorer';
 import type { ResourceEntry } from '#protocol/model';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { failureOfError } from '../failures';
+import { failureOfError } from '../host/failures';
 import type { Run } from '../run/run';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import { fullResourceName } from './query';
 
 export type NameKind = 'resources' | 'namespaces';

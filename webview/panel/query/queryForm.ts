@@ -4,9 +4,9 @@ import type { CheckResult } from '#protocol/queries/check';
 import type { ListQuery } from '#protocol/model';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import { sameQuery } from '#protocol/queries/sameQuery';
-import { Latest } from '../latest';
+import { Latest } from '../host/latest';
 import type { Trail } from '../rows/trail';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import { allKindsPrefix, emptyQuery, sameSelection } from './query';
 import { SelectorHelp } from './selectorHelp';
 

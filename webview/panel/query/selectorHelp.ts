@@ -7,8 +7,8 @@ import {
 } from '#protocol/queries/check';
 import type { ListQuery } from '#protocol/model';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { Latest } from '../latest';
-import type { Store } from '../store';
+import { Latest } from '../host/latest';
+import type { Store } from '../state/store';
 
 /** Longer than for errors: nothing matches a word that is half typed. */
 const matchDelayMs = 600;

@@ -1,7 +1,7 @@
 /** Which labels the grid shows as columns, and which others its rows offer. */
 import type { ColumnChoice, ListRow } from '#protocol/model';
 import { byText } from '#protocol/rows/cellOrder';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import { fullResourceName } from '../query/query';
 
 export const NO_CHOICE: ColumnChoice = { widths: [] };

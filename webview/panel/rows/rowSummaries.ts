@@ -2,8 +2,8 @@
 import type { ListRow, ObjectSummary } from '#protocol/model';
 import type { PanelRequests } from '#protocol/messages/panel';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { failureOfError } from '../failures';
-import { Latest } from '../latest';
+import { failureOfError } from '../host/failures';
+import { Latest } from '../host/latest';
 
 type ListedObject = PanelRequests['summary']['params'];
 

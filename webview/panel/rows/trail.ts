@@ -11,12 +11,12 @@ import {
   type PanelList,
 } from '#protocol/queries/panelList';
 import { exactRevision } from '#protocol/wording/queryText';
-import { attempt } from '../failures';
-import type { Arrival, KeptScreen, TrailStep } from '../panelState';
+import { attempt } from '../host/failures';
+import type { Arrival, KeptScreen, TrailStep } from '../state/panelState';
 import { sameSelection } from '../query/query';
 import { isElsewhere, isRunning, requestsOf, type Run } from '../run/run';
 import { shownList } from '../run/shownList';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import { isOn } from '../watch/watchState';
 
 const MAX_STEPS = 50;

@@ -2,7 +2,7 @@
 import { sameSource, withAddress } from '#protocol/connections/sources';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelStart } from '#protocol/messages/panel';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import { clusterKey, isOfOtherSource, type Run } from './run';
 
 /** Adds the address to each saved etcd that an earlier release stored without one. */

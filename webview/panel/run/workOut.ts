@@ -1,8 +1,8 @@
 /** Asks the language server what a finished list costs the user's API server. */
 import type { EtcdCost } from '#protocol/costs/etcdCost';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { failureOfError } from '../failures';
-import type { Store } from '../store';
+import { failureOfError } from '../host/failures';
+import type { Store } from '../state/store';
 import { isElsewhere, wholeEtcdCost } from './run';
 
 /** Never rejects: a failure becomes the reason why the keys are unknown. */

@@ -1,7 +1,7 @@
 /** The query that Use in query fills in. A token continues only the list that made it. */
 import { FILTERS } from '#common/text/listFilters';
 import type { ListQuery } from '#protocol/model';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 import { emptyQuery, fullResourceName } from '../query/query';
 
 /** The request that the inspected token belongs to. Undefined if the token came alone. */

@@ -6,14 +6,14 @@ import type {
   TokenOrigin,
   TokenToInspect,
 } from '#protocol/messages/token';
-import { failureOfError } from '../failures';
+import { failureOfError } from '../host/failures';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { Latest } from '../latest';
+import { Latest } from '../host/latest';
 import { isElsewhere, isRunning } from '../run/run';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import { requestOfToken } from './continuedQuery';
 import { shownIndex, type CheckedToken, type RunTokenAnswer, type TokenForm } from './tokenState';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 
 /** The request to decode the run's shown token. Undefined if none is on the screen, so a hidden tab reads nothing. */
 function shownTokenParams({ tab, run, token, status }: PanelState): DecodeTokenParams | undefined {

@@ -1,5 +1,5 @@
 import type { Controller } from '../controller';
-import type { PanelState } from '../panelState';
+import type { PanelState } from '../state/panelState';
 
 /** What a part of the panel gets. The whole panel renders at most once a frame. */
 export interface ViewProps {

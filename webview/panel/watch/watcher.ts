@@ -1,9 +1,9 @@
 /** Turns the watch of the shown run on and off, and fetches its updates. */
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 import type { PanelClient } from '#protocol/messages/panelRpc';
-import { failureOfError } from '../failures';
+import { failureOfError } from '../host/failures';
 import { handleOfRun, type Run } from '../run/run';
-import type { Store } from '../store';
+import type { Store } from '../state/store';
 import { afterUpdate, isOn, noWatch, type WatchState } from './watchState';
 
 /** A watch from this revision begins with a list of its own. */

@@ -1,7 +1,7 @@
 /** What a user does in the panel, as commands of fast-check. No action waits for its result. */
 import * as fc from 'fast-check';
 import type { ListQuery } from '#protocol/model';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 import { canPin } from '../../../../webview/panel/run/pinnedRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { hasNextPage, isRunning, type Run } from '../../../../webview/panel/run/run';

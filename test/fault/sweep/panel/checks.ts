@@ -1,7 +1,7 @@
 /** What must be true whatever the user does. Each function returns the faults that it finds. */
 import type { ListRow } from '#protocol/model';
 import { sameSource } from '#protocol/connections/sources';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 import { isRunning, type Run } from '../../../../webview/panel/run/run';
 import { isOn } from '../../../../webview/panel/watch/watchState';
 import { expectedRows, type Cluster, type Clusters } from './clusters';

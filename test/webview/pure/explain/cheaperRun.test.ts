@@ -5,7 +5,7 @@ import type { ListQuery, TotalEntry } from '#protocol/model';
 import { cheaperRun, chooseOffer } from '../../../../webview/panel/explain/cheaperRun';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import * as data from '../../support/data';
 import { fromEtcd, inCache, planOf } from '../../support/plans';
 import { servedTotal, shopRows, workedOut } from '../../support/served';

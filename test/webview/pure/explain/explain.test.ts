@@ -14,10 +14,10 @@ import {
   type ComparedRun,
 } from '../../../../webview/panel/explain/compareWithEstimate';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
-import type { SavedState } from '../../../../webview/panel/savedState';
-import { initialState } from '../../../../webview/panel/state';
+import type { SavedState } from '../../../../webview/panel/state/savedState';
+import { initialState } from '../../../../webview/panel/state/state';
 import { emptyQuery } from '../../../../webview/panel/query/query';
-import { Store } from '../../../../webview/panel/store';
+import { Store } from '../../../../webview/panel/state/store';
 import { scriptedAnswer } from '#test/lists/scriptedRun';
 import * as data from '../../support/data';
 import { stubFrames } from '../../support/frames';

@@ -8,8 +8,8 @@ import { givenByRun, givenByTotal } from '../../../../webview/panel/explain/esti
 import { Explainer } from '../../../../webview/panel/explain/explainer';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
-import { initialState } from '../../../../webview/panel/state';
-import { Store } from '../../../../webview/panel/store';
+import { initialState } from '../../../../webview/panel/state/state';
+import { Store } from '../../../../webview/panel/state/store';
 import * as data from '../../support/data';
 import { stubFrames } from '../../support/frames';
 import { onContext, servedDone, workedOut } from '../../support/served';

@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import type { ListQuery, QueryCommands } from '#protocol/model';
 import { formDifference } from '#protocol/queries/copyForms';
 import { listToCopy } from '../../../../webview/panel/export/listToCopy';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import { noWatch } from '../../../../webview/panel/watch/watchState';
 import * as data from '../../support/data';
 

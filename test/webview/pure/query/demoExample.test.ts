@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import type { ListQuery } from '#protocol/model';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import { emptyQuery } from '../../../../webview/panel/query/query';
-import { initialState, reduce } from '../../../../webview/panel/state';
+import { initialState, reduce } from '../../../../webview/panel/state/state';
 import * as data from '../../support/data';
 import { onContext } from '../../support/served';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 
 const off: ConnectionStatus = { state: 'disconnected' };
 const demo = data.connected('demo', true);

@@ -6,11 +6,11 @@ import {
   podsQuery,
   warningEventsQuery,
 } from '../../../../webview/panel/query/firstLists';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { listOfRun } from '../../../../webview/panel/run/shownList';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import {
   allNamespacesActions,
   firstListActions,

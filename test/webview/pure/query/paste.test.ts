@@ -6,8 +6,8 @@ import {
   looksLikeRequest,
   takesOver,
 } from '../../../../webview/panel/query/paste';
-import { initialState } from '../../../../webview/panel/state';
-import { Store } from '../../../../webview/panel/store';
+import { initialState } from '../../../../webview/panel/state/state';
+import { Store } from '../../../../webview/panel/state/store';
 
 it.each([
   ...pastedRequests,

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { defaultQuery } from '#protocol/model';
 import type { Run } from '../../../../webview/panel/run/run';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import { GridColumns } from '../../../../webview/panel/views/rows/gridColumns';
 import * as data from '../../support/data';
 

@@ -12,7 +12,7 @@ import {
 } from '#protocol/rows/columns';
 import { rowsToJson, toCsv } from '../../../../webview/panel/export/exporters';
 import { countLabelKeys, shownLabels } from '../../../../webview/panel/rows/labelColumns';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import * as data from '../../support/data';
 
 const rowWith = (labels: Record<string, string>): ListRow =>

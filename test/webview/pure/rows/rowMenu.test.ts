@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { defaultQuery, type ListColumns, type ListRow } from '#protocol/model';
 import type { Controller } from '../../../../webview/panel/controller';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import { rowMenuEntries } from '../../../../webview/panel/views/rows/rowMenu';
 import * as data from '../../support/data';
 

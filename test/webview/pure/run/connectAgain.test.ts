@@ -6,8 +6,8 @@ import { ENTER_PASSWORD, REOPEN_SNAPSHOT, type Failure } from '#protocol/message
 import type { Controller } from '../../../../webview/panel/controller';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun } from '../../../../webview/panel/run/run';
-import { initialState } from '../../../../webview/panel/state';
-import { Store } from '../../../../webview/panel/store';
+import { initialState } from '../../../../webview/panel/state/state';
+import { Store } from '../../../../webview/panel/state/store';
 import { Banners } from '../../../../webview/panel/views/run/banner';
 import { FailureView, type Action } from '../../../../webview/panel/views/run/failure';
 import * as data from '../../support/data';

@@ -13,8 +13,8 @@ import { didSameJob, figuresOf, runLabel } from '../../../../webview/panel/run/p
 import { hasNextPage, isCutOff, progressOf } from '../../../../webview/panel/run/run';
 import { restoredRun, savedRun } from '../../../../webview/panel/run/savedRun';
 import { objectsText, rowsText } from '../../../../webview/panel/run/totalsText';
-import { initialState } from '../../../../webview/panel/state';
-import { Store } from '../../../../webview/panel/store';
+import { initialState } from '../../../../webview/panel/state/state';
+import { Store } from '../../../../webview/panel/state/store';
 import { rowMenuEntries } from '../../../../webview/panel/views/rows/rowMenu';
 import { announcement } from '../../../../webview/panel/views/run/live';
 import { Pinned } from '../../../../webview/panel/views/run/pinned';

@@ -3,11 +3,11 @@ import { expect, it } from 'vitest';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { ListQuery } from '#protocol/model';
 import { PLAIN_VIEW } from '#protocol/queries/panelList';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { intendedByPaste } from '../../../../webview/panel/query/sourceChoices';
-import { savedState } from '../../../../webview/panel/savedState';
-import { initialState, reduce, type Message } from '../../../../webview/panel/state';
+import { savedState } from '../../../../webview/panel/state/savedState';
+import { initialState, reduce, type Message } from '../../../../webview/panel/state/state';
 import * as data from '../../support/data';
 import { onContext } from '../../support/served';
 

@@ -3,14 +3,14 @@ import { expect, it, vi } from 'vitest';
 import type { PanelClient } from '#protocol/messages/panelRpc';
 import type { PanelStart } from '#protocol/messages/panel';
 import type { ConnectionStatus } from '#protocol/connections/status';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { intendedText } from '../../../../webview/panel/query/sourceChoices';
 import { clusterKey } from '../../../../webview/panel/run/run';
 import { workOutAgain } from '../../../../webview/panel/run/workOut';
-import { savedState } from '../../../../webview/panel/savedState';
-import { initialState, reduce, type Message } from '../../../../webview/panel/state';
-import type { Store } from '../../../../webview/panel/store';
+import { savedState } from '../../../../webview/panel/state/savedState';
+import { initialState, reduce, type Message } from '../../../../webview/panel/state/state';
+import type { Store } from '../../../../webview/panel/state/store';
 import * as data from '../../support/data';
 import { firstPageCost, onContext, servedDone } from '../../support/served';
 

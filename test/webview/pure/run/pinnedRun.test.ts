@@ -19,7 +19,7 @@ import {
 import { emptyQuery } from '../../../../webview/panel/query/query';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterDone } from '../../../../webview/panel/run/runEvents';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import { Pinned } from '../../../../webview/panel/views/run/pinned';
 import * as data from '../../support/data';
 import * as plans from '../../support/plans';

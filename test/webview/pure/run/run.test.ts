@@ -16,10 +16,10 @@ import {
   type Run,
 } from '../../../../webview/panel/run/run';
 import { afterDone, afterEvents, afterRefusal } from '../../../../webview/panel/run/runEvents';
-import { saysServerGone } from '../../../../webview/panel/serverState';
+import { saysServerGone } from '../../../../webview/panel/state/serverState';
 import { runDetails } from '../../../../webview/panel/run/runDetails';
-import { savedState } from '../../../../webview/panel/savedState';
-import { initialState, reduce } from '../../../../webview/panel/state';
+import { savedState } from '../../../../webview/panel/state/savedState';
+import { initialState, reduce } from '../../../../webview/panel/state/state';
 import { emptyQuery, setOptions } from '../../../../webview/panel/query/query';
 import { ownReadsText, rowsText } from '../../../../webview/panel/run/totalsText';
 import { planText } from '#test/planText';

@@ -7,7 +7,7 @@ import { givenByRun } from '../../../../webview/panel/explain/estimateFromRun';
 import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { afterDone } from '../../../../webview/panel/run/runEvents';
 import { requestsWithFixedPages } from '../../../../webview/panel/run/whyRun';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import { Footer } from '../../../../webview/panel/views/rows/footer';
 import { TotalsView } from '../../../../webview/panel/views/run/totals';
 import * as data from '../../support/data';

@@ -17,13 +17,13 @@ import { freshRun, type Run } from '../../../../webview/panel/run/run';
 import { runDetails } from '../../../../webview/panel/run/runDetails';
 import { answered } from '#test/lists/answeredRun';
 import { KEPT_TEXTS, MAX_SAVED_RUN_LENGTH, savedRun } from '../../../../webview/panel/run/savedRun';
-import { readSaved, savedState } from '../../../../webview/panel/savedState';
-import { initialState, reduce } from '../../../../webview/panel/state';
+import { readSaved, savedState } from '../../../../webview/panel/state/savedState';
+import { initialState, reduce } from '../../../../webview/panel/state/state';
 import { planText } from '#test/planText';
 import { whyRun } from '../../../../webview/panel/run/whyRun';
 import * as data from '../../support/data';
 import { firstPageCost, page, servedDone } from '../../support/served';
-import type { PanelState } from '../../../../webview/panel/panelState';
+import type { PanelState } from '../../../../webview/panel/state/panelState';
 
 const at = new Date(2026, 5, 1, 14, 5).getTime();
 const query = { ...defaultQuery, labelSelector: 'app=nginx' };

@@ -14,7 +14,7 @@ import { runDetails } from '../../../../webview/panel/run/runDetails';
 import { planOfRun } from '../../../../webview/panel/run/runPlan';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
 import { restoredRun, SavedRun, savedRun } from '../../../../webview/panel/run/savedRun';
-import { initialState, reduce } from '../../../../webview/panel/state';
+import { initialState, reduce } from '../../../../webview/panel/state/state';
 import { planText } from '#test/planText';
 import { outcome } from '../../../../webview/panel/views/query/history';
 import { announcement } from '../../../../webview/panel/views/run/live';

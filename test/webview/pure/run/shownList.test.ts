@@ -6,7 +6,7 @@ import { emptyQuery } from '../../../../webview/panel/query/query';
 import { runLabel } from '../../../../webview/panel/run/pinnedRun';
 import { freshRun, hasNextPage, pastRun } from '../../../../webview/panel/run/run';
 import { NOT_KEPT, runInBar, shownList } from '../../../../webview/panel/run/shownList';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState } from '../../../../webview/panel/state/state';
 import { noWatch } from '../../../../webview/panel/watch/watchState';
 import * as data from '../../support/data';
 

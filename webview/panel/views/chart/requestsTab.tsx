@@ -14,7 +14,7 @@ import { TimeStrip } from './timeStrip';
 import type { ViewProps } from '../view';
 import { VirtualRows, type VirtualRow } from '../controls/virtualRows';
 import { addOverflowTooltips } from '../controls/overflowTooltips';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 const ONLY_TOTALS =
   'This list sends a request for each kind, several at a time, and keeps only their totals. List one resource to see its requests.';

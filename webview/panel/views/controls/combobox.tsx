@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { withoutQuotes } from '#common/text/keyPrefix';
-import type { FieldProblem } from '../../toolkit';
+import type { FieldProblem } from './toolkit';
 
 export interface Suggestion {
   readonly value: string;

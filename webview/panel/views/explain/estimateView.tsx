@@ -5,10 +5,10 @@ import type { ListEstimate } from '#protocol/costs/estimate';
 import { compareWithEstimate } from '../../explain/compareWithEstimate';
 import { withMeasuredRun } from '../../explain/estimateFromRun';
 import type { ExplainState } from '../../explain/explainState';
-import { Button, Checkbox, TextField } from '../../toolkit';
+import { Button, Checkbox, TextField } from '../controls/toolkit';
 import { ComparisonTable, WayTable } from './costTable';
 import { focusById, type ViewProps } from '../view';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 const FIELDS: readonly (readonly ['keys' | 'matchRate' | 'objectSize', string, string])[] = [
   ['keys', 'Keys', '50000'],

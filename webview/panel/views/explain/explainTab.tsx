@@ -9,8 +9,8 @@ import type { Chain, ExplainedList, VersionSource } from '#protocol/messages/exp
 import { NO_COST_PLAN } from '#protocol/wording/kindsText';
 import { planNote, yourSentence } from '#protocol/wording/planSentences';
 import type { ExplainState } from '../../explain/explainState';
-import { hidesRun } from '../../state';
-import type { PanelState } from '../../panelState';
+import { hidesRun } from '../../state/state';
+import type { PanelState } from '../../state/panelState';
 import { listsEveryKind } from '../../run/run';
 import { planOfRun } from '../../run/runPlan';
 import { whyRun } from '../../run/whyRun';

@@ -7,12 +7,12 @@ import { gotDetails } from '#protocol/wording/planLabels';
 import { planNote } from '#protocol/wording/planSentences';
 import { keptText, otherListsText, uncountedText } from '#protocol/wording/servedText';
 import { keyRangeOf } from '../../chart/keyRange';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 import { isElsewhere, isRunning, type Run } from '../../run/run';
 import { useRunningSeconds } from '../../run/runningSeconds';
 import { planOfRun } from '../../run/runPlan';
 import { progressText } from '../../run/totalsText';
-import { ProgressRing } from '../../toolkit';
+import { ProgressRing } from '../controls/toolkit';
 import { focusById, type ViewProps } from '../view';
 import { PlanView } from './planView';
 

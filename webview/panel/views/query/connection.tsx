@@ -8,7 +8,7 @@ import { addActions, logAction, moreAction, trustAction } from '../run/failure';
 import { Menu } from '../controls/menu';
 import type { MenuEntry } from '../controls/menuList';
 import type { ViewProps } from '../view';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 function connectionText({ status }: PanelState): string {
   switch (status.state) {

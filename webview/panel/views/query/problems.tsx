@@ -3,9 +3,9 @@ import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { QueryField, QueryFix, QueryProblem } from '#protocol/queries/check';
 import { sameSelection } from '../../query/query';
-import { messageBesideFixes, shortExcerpt } from '../../texts';
-import type { FieldProblem } from '../../toolkit';
-import type { PanelState } from '../../panelState';
+import { messageBesideFixes, shortExcerpt } from '../../state/texts';
+import type { FieldProblem } from '../controls/toolkit';
+import type { PanelState } from '../../state/panelState';
 
 /** Fields that the query bar calls by another name. */
 const names: Readonly<Partial<Record<QueryField, string>>> = {

@@ -12,7 +12,7 @@ import {
 } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/queries/check';
 import type { Controller } from '../../controller';
-import type { FocusTarget } from '../../focusTarget';
+import type { FocusTarget } from '../../state/focusTarget';
 import type { FocusStops } from './focus';
 import { canPin, isPinned } from '../../run/pinnedRun';
 import {
@@ -25,8 +25,8 @@ import {
 } from '../../query/query';
 import { isRunning } from '../../run/run';
 import { offersCounters } from '../plan/runPlanView';
-import { whyNoRun } from '../../texts';
-import { Button, Checkbox, Dropdown, TextField } from '../../toolkit';
+import { whyNoRun } from '../../state/texts';
+import { Button, Checkbox, Dropdown, TextField } from '../controls/toolkit';
 import { Combobox, type Suggestion } from '../controls/combobox';
 import { Connection } from './connection';
 import { historyEntries } from './history';
@@ -36,7 +36,7 @@ import { Menu } from '../controls/menu';
 import { fixByKey, PhaseHint, Problems, problemOf } from './problems';
 import { SelectorInput } from './selectorInput';
 import { focusById, type ViewProps } from '../view';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 const READ_MODES = [
   ['auto', 'auto'],

@@ -6,7 +6,7 @@ import { fixEdit } from '../../query/query';
 import { Combobox, type Suggestion } from '../controls/combobox';
 import { fixByKey, problemOf, problemsOf } from './problems';
 import type { ViewProps } from '../view';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 interface SelectorInputProps extends ViewProps {
   readonly name: SelectorField;

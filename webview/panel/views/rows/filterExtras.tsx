@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { isPlainValue } from '#protocol/rows/columns';
 import type { Run } from '../../run/run';
-import { Button } from '../../toolkit';
+import { Button } from '../controls/toolkit';
 import type { Grid } from './grid';
 
 export function FilterExtras({ run, grid }: { readonly run: Run; readonly grid: Grid }): VNode {

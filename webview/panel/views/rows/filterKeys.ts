@@ -1,5 +1,5 @@
 /** The keys that lead to Filter, and from there to the rows. */
-import type { Store } from '../../store';
+import type { Store } from '../../state/store';
 import type { Grid } from './grid';
 import { letterOf } from './gridKeys';
 

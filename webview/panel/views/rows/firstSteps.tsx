@@ -5,7 +5,7 @@ import { cellText } from '#common/text/escape';
 import { queryText } from '#protocol/wording/queryText';
 import type { Controller } from '../../controller';
 import { doublingOffer, podsQuery, warningEventsQuery } from '../../query/firstLists';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 import { emptyQuery, sameSelection } from '../../query/query';
 import { isElsewhere, isRunning, type Run } from '../../run/run';
 import { selectorsOf } from '../../run/runPages';

@@ -17,10 +17,10 @@ import {
   type Run,
 } from '../../run/run';
 import { selectorsOf } from '../../run/runPages';
-import type { PanelState } from '../../panelState';
-import { nameOf } from '../../state';
+import type { PanelState } from '../../state/panelState';
+import { nameOf } from '../../state/state';
 import { mayLackRows, rowsText } from '../../run/totalsText';
-import { Button } from '../../toolkit';
+import { Button } from '../controls/toolkit';
 import { Menu } from '../controls/menu';
 import type { MenuEntry } from '../controls/menuList';
 import { NextPage } from './nextPage';

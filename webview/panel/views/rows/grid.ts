@@ -16,7 +16,7 @@ import { GridHead } from './gridHead';
 import { GridKeys } from './gridKeys';
 import { GridRow, type GridLook } from './gridRow';
 import { VirtualRows } from '../controls/virtualRows';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 import { isOn, noWatch, type WatchState } from '../../watch/watchState';
 
 /** Longest piece of arranging work between two frames, in milliseconds. */

@@ -23,7 +23,7 @@ import { choiceFor, NO_CHOICE, shownLabels } from '../../rows/labelColumns';
 import { listsEveryKind, type Run } from '../../run/run';
 import type { MenuEntry } from '../controls/menuList';
 import { TextWidth } from '../controls/textWidth';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 /** Number of rows measured for the column widths. */
 const sampleSize = 200;

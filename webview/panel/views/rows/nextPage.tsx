@@ -1,7 +1,7 @@
 /** The button that fetches a list's next page. */
 import type { VNode } from 'preact';
 import type { Controller } from '../../controller';
-import { Button } from '../../toolkit';
+import { Button } from '../controls/toolkit';
 
 interface NextPageProps {
   readonly controller: Controller;

@@ -1,7 +1,7 @@
 /** Alt+PageDown fetches the next page. VS Code uses that key only in a text editor. */
 import type { Controller } from '../../controller';
 import { hasNextPage } from '../../run/run';
-import { hidesRun } from '../../state';
+import { hidesRun } from '../../state/state';
 
 export function connectNextPage(
   controller: Pick<Controller, 'store'> & { readonly lists: Pick<Controller['lists'], 'nextPage'> },

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import { adviceParts, type AdvicePart } from '#protocol/wording/errorAdvice';
 import type { Failure } from '#protocol/messages/errors';
-import { saysServerGone } from '../../serverState';
+import { saysServerGone } from '../../state/serverState';
 import { intendedText, isGone } from '../../query/sourceChoices';
 import {
   Actions,
@@ -16,7 +16,7 @@ import {
   type Action,
 } from './failure';
 import type { ViewProps } from '../view';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 function serverBanner({ state, controller }: ViewProps): VNode | null {
   if (state.server === 'up' || saysServerGone(state)) return null;

@@ -11,8 +11,8 @@ import type { Controller } from '../../controller';
 import { lacks, resetUnsupported } from '../../query/query';
 import { isElsewhere, type Run } from '../../run/run';
 import { DEMO_CHOICE } from '../../query/sourceChoices';
-import { smallerQuery } from '../../texts';
-import { Button } from '../../toolkit';
+import { smallerQuery } from '../../state/texts';
+import { Button } from '../controls/toolkit';
 
 export interface Action {
   readonly text: string;

@@ -15,7 +15,7 @@ import {
 } from '#protocol/wording/kindsText';
 import { keptText } from '#protocol/wording/servedText';
 import { isRunning, type Run } from '../../run/run';
-import { ProgressRing } from '../../toolkit';
+import { ProgressRing } from '../controls/toolkit';
 
 export function KindsTotals({ run }: { readonly run: Run }): VNode {
   const kinds = kindsIn(run.total);

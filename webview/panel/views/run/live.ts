@@ -7,7 +7,7 @@ import { isServed, kindsIn } from '#protocol/costs/served';
 import { gapsHeadline } from '#protocol/wording/kindsText';
 import { arrivingIn, hasEnded, isOtherList, isRunning, progressOf, type Run } from '../../run/run';
 import { intendedText } from '../../query/sourceChoices';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 const quietMs = 4000;
 

@@ -3,7 +3,7 @@ import { PLAIN_VIEW } from '#protocol/queries/panelList';
 import { listText, queryText } from '#protocol/wording/queryText';
 import { isElsewhere } from '../../run/run';
 import { shownList } from '../../run/shownList';
-import { hidesRun } from '../../state';
+import { hidesRun } from '../../state/state';
 import { Back } from '../query/back';
 import type { ViewProps } from '../view';
 

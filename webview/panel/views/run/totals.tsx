@@ -14,8 +14,8 @@ import {
   type Run,
 } from '../../run/run';
 import { runDetails } from '../../run/runDetails';
-import { hidesRun } from '../../state';
-import { ProgressRing } from '../../toolkit';
+import { hidesRun } from '../../state/state';
+import { ProgressRing } from '../controls/toolkit';
 import { countingText, ownReadsText } from '../../run/totalsText';
 import {
   Actions,
@@ -30,7 +30,7 @@ import { Offer } from './offer';
 import { Pinned } from './pinned';
 import { RunPlanView } from '../plan/runPlanView';
 import type { ViewProps } from '../view';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 
 export function TotalsView(view: ViewProps): VNode {
   const { state, controller } = view;

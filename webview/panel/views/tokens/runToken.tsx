@@ -10,7 +10,7 @@ import {
   type CheckedToken,
   type RunTokenAnswer,
 } from '../../tokens/tokenState';
-import { Button } from '../../toolkit';
+import { Button } from '../controls/toolkit';
 import { factsTable, type Fact } from './factsTable';
 import { NextPage } from '../rows/nextPage';
 import type { ViewProps } from '../view';

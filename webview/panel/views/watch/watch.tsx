@@ -4,7 +4,7 @@ import { thousands } from '#common/text/numbers';
 import { timeOfDay } from '#common/text/time';
 import { watchCostText } from '#protocol/wording/costText';
 import { catchUpText } from '#protocol/reports/history';
-import type { PanelState } from '../../panelState';
+import type { PanelState } from '../../state/panelState';
 import { isElsewhere } from '../../run/run';
 import { isOn } from '../../watch/watchState';
 import { whenOf } from '../query/history';

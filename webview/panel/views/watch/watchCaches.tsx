@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { counted, mebibytes } from '#common/text/numbers';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
-import { Button } from '../../toolkit';
+import { Button } from '../controls/toolkit';
 import { Buttons, settingActions } from '../run/failure';
 import type { ViewProps } from '../view';
 

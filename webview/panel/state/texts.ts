@@ -3,7 +3,7 @@ import { truncate } from '#common/text/escape';
 import type { QueryProblem } from '#protocol/queries/check';
 import type { Failure } from '#protocol/messages/errors';
 import type { ListQuery } from '#protocol/model';
-import type { Run } from './run/run';
+import type { Run } from '../run/run';
 import type { PanelState } from './panelState';
 
 /** Characters shown on either side of the offending ones. */

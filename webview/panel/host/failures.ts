@@ -1,8 +1,8 @@
 /** Reports failures of requests other than lists. */
-import { isElsewhere } from './run/run';
-import { nameOf } from './state';
-import type { Store } from './store';
-import { otherConnectionText } from './texts';
+import { isElsewhere } from '../run/run';
+import { nameOf } from '../state/state';
+import type { Store } from '../state/store';
+import { otherConnectionText } from '../state/texts';
 import { failureIn, type Failure } from '#protocol/messages/errors';
 import type { PanelRequest, PanelRequests } from '#protocol/messages/panel';
 import type { PanelClient } from '#protocol/messages/panelRpc';

@@ -11,10 +11,10 @@ import {
   type TypeOf,
 } from '#protocol/messages/schema';
 import { TokenOrigin } from '#protocol/messages/token';
-import type { VsCodeApi } from './host';
-import { canPin, figuresOf } from './run/pinnedRun';
-import { emptyQuery } from './query/query';
-import { restoredRun, SavedRun, savedRun } from './run/savedRun';
+import type { VsCodeApi } from '../host/host';
+import { canPin, figuresOf } from '../run/pinnedRun';
+import { emptyQuery } from '../query/query';
+import { restoredRun, SavedRun, savedRun } from '../run/savedRun';
 import type { PanelState } from './panelState';
 
 const SavedState = record({

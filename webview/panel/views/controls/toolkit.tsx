@@ -11,7 +11,7 @@ import {
 } from '@vscode/webview-ui-toolkit';
 import { h, type ComponentChildren, type VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { setAttribute } from './views/controls/dom';
+import { setAttribute } from './dom';
 
 export function registerToolkit(): void {
   provideVSCodeDesignSystem().register(

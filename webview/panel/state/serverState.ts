@@ -1,7 +1,7 @@
 /** State changes when the language server stops or restarts. */
 import type { Failure } from '#protocol/messages/errors';
-import { isRunning, type Run } from './run/run';
-import { afterRefusal } from './run/runEvents';
+import { isRunning, type Run } from '../run/run';
+import { afterRefusal } from '../run/runEvents';
 import type { PanelState } from './panelState';
 
 /** Whether the list's error already says that the language server stopped, so that no banner is needed. */

@@ -3,11 +3,11 @@ import { isStillOpen } from '#protocol/messages/handle';
 import type { PanelClient, PanelListeners } from '#protocol/messages/panelRpc';
 import { PLAIN_VIEW } from '#protocol/queries/panelList';
 import { sameQuery } from '#protocol/queries/sameQuery';
-import type { Controller } from './controller';
-import { explainText } from './query/paste';
-import { workOutAgain } from './run/workOut';
-import type { Store } from './store';
-import { connectionChanged } from './texts';
+import type { Controller } from '../controller';
+import { explainText } from '../query/paste';
+import { workOutAgain } from '../run/workOut';
+import type { Store } from '../state/store';
+import { connectionChanged } from '../state/texts';
 
 export function listeners(
   store: Store,

@@ -9,12 +9,12 @@ import type { HistoryEntry, ListQuery, ResourceEntry } from '#protocol/model';
 import type { ConnectionStatus } from '#protocol/connections/status';
 import type { PanelStart, PanelTab, SourceChoice } from '#protocol/messages/panel';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
-import type { PinnedFigures } from './run/pinnedRun';
-import type { Run } from './run/run';
-import type { IntendedSource } from './query/sourceChoices';
-import type { ExplainState } from './explain/explainState';
-import type { TokenState } from './tokens/tokenState';
-import type { WatchState } from './watch/watchState';
+import type { PinnedFigures } from '../run/pinnedRun';
+import type { Run } from '../run/run';
+import type { IntendedSource } from '../query/sourceChoices';
+import type { ExplainState } from '../explain/explainState';
+import type { TokenState } from '../tokens/tokenState';
+import type { WatchState } from '../watch/watchState';
 
 /** How the user came to a list. */
 export interface Arrival {

@@ -17,10 +17,10 @@ import type { PanelStart, PanelTab, SourceChoice } from '#protocol/messages/pane
 import { PLAIN_VIEW, type ListToRun, type RowView } from '#protocol/queries/panelList';
 import { sameQuery } from '#protocol/queries/sameQuery';
 import type { WatchCacheInfo } from '#protocol/connections/watchCache';
-import { queryAfterEdit, queryAtStart, queryOnConnection } from './query/demoExample';
-import { withoutOldPosition } from './query/leaveSource';
-import { canPin, figuresOf, isPinned, resourceNamesOf } from './run/pinnedRun';
-import { emptyQuery, fullResourceName, sameSelection } from './query/query';
+import { queryAfterEdit, queryAtStart, queryOnConnection } from '../query/demoExample';
+import { withoutOldPosition } from '../query/leaveSource';
+import { canPin, figuresOf, isPinned, resourceNamesOf } from '../run/pinnedRun';
+import { emptyQuery, fullResourceName, sameSelection } from '../query/query';
 import {
   clusterKey,
   continuedRun,
@@ -30,17 +30,17 @@ import {
   pastRun,
   type Continuation,
   type Run,
-} from './run/run';
-import { pastedLabelsFor } from './rows/labelColumns';
-import { afterRename, withAddresses } from './run/afterRename';
-import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
+} from '../run/run';
+import { pastedLabelsFor } from '../rows/labelColumns';
+import { afterRename, withAddresses } from '../run/afterRename';
+import { afterDone, afterEvents, afterRefusal } from '../run/runEvents';
 import { restoredRuns, withKeptPin, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
-import { intendedByEntry, isGone, isOpen, type IntendedSource } from './query/sourceChoices';
-import { nothingExplained, reduceExplain, type ExplainMessage } from './explain/explainState';
-import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from './tokens/tokenState';
+import { intendedByEntry, isGone, isOpen, type IntendedSource } from '../query/sourceChoices';
+import { nothingExplained, reduceExplain, type ExplainMessage } from '../explain/explainState';
+import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from '../tokens/tokenState';
 import type { KeptScreen, PanelState } from './panelState';
-import { isOn, noWatch, type WatchState } from './watch/watchState';
+import { isOn, noWatch, type WatchState } from '../watch/watchState';
 
 export type Message =
   | { readonly type: 'started'; readonly start: PanelStart }
