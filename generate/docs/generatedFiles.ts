@@ -51,7 +51,7 @@ const FILES: Readonly<Record<string, () => string>> = {
   'package.nls.json': () => json(collectTexts(manifest)),
   'client/assets/etcdlist.project.schema.json': () => json(projectSchema()),
   'client/assets/etcdlist.query.schema.json': () => json(querySchema()),
-  'server/selectors/language/query/getFlags.ts': getFlags,
+  'server/selectors/language/query/forms/getFlags.ts': getFlags,
 };
 
 const MARKED = /(<!-- generated: (\w+) -->\n).*?(<!-- end -->)/gs;

@@ -1,6 +1,6 @@
 /** The JSON schema of `*.etcdlist.yaml`, from the fields that the parser reads. */
 import { MATCH_CHOICES } from '../../server/selectors/language/query/choices';
-import { QUERY_FIELDS } from '../../server/selectors/language/query/yamlQuery';
+import { QUERY_FIELDS } from '../../server/selectors/language/query/forms/yamlQuery';
 
 const TYPES = { text: 'string', whole: 'integer', truth: 'boolean' } as const;
 

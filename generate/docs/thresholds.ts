@@ -1,9 +1,9 @@
 /** What the manual says of the findings, from the figures that decide them. */
-import { BUCKET_SECONDS } from '../../server/engine/scrape/families';
+import { BUCKET_SECONDS } from '../../server/engine/scrape/names/families';
 import * as figures from '../../server/diagnosis/questions/tuning';
-import { FEW_BYTES, FEW_SECONDS, MUCH } from '../../server/diagnosis/metrics/costs';
+import { FEW_BYTES, FEW_SECONDS, MUCH } from '../../server/diagnosis/metrics/lists/costs';
 import { MS_PER } from '../../server/explain/cost/workPrices';
-import * as verdict from '../../server/diagnosis/metrics/verdict';
+import * as verdict from '../../server/diagnosis/metrics/lists/verdict';
 import * as causes from '../../server/diagnosis/usage/findCauses';
 import { count, list, megabytes, percent, seconds, table } from './markdown';
 

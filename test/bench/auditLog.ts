@@ -4,7 +4,7 @@
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { INCIDENTS } from '../incidents/incidents';
 import { recordedLog } from '../incidents/recording';
 

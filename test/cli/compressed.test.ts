@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { saveSnapshot } from '#test/backups/saveSnapshot';
 import { etcdMissing, startEtcd } from '#test/etcd/etcdServer';
 import { compressed, frame } from '#test/objects/compressed';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { utf8 } from '#common/cluster/bytes';
 import { expectCalm, expectGolden, masked, receiptOf } from '#test/processes/cli';
 import { runCommand } from '#test/processes/inProcess';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { cli, expectCalm, expectGolden, receiptOf, type CliResult } from '#test/processes/cli';
 import { runCommand, useFolder } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { etcdMissing, startEtcd, type EtcdOptions, type EtcdVersion } from '#test/etcd/etcdServer';
 import { RawEtcd } from '#test/etcd/rawEtcd';
 import { notReadOnly } from '#test/etcd/readOnly';

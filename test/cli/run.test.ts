@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { CallRecord } from '#engine/sources/demo/calls';
+import type { CallRecord } from '#engine/sources/demo/grpc/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { cli, expectCalm, expectGolden, masked, receiptOf } from '#test/processes/cli';
 import { runCommand, useFolder } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';

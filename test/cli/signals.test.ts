@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import { shellWord } from '#common/shell/shellWord';
-import type { CallRecord } from '#engine/sources/demo/calls';
+import type { CallRecord } from '#engine/sources/demo/grpc/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { WINDOW_BYTES } from '#engine/etcd/client';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';

@@ -1,7 +1,7 @@
 /** `get --serve-from=watch-cache`. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { utf8 } from '#common/cluster/bytes';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { etcdBinary, startEtcd } from '#test/etcd/etcdServer';

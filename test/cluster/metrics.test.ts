@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { DUMP_PATH, RequestCounter } from '#engine/scrape/requestsInFlight';
+import { DUMP_PATH, RequestCounter } from '#engine/scrape/live/requestsInFlight';
 import { EtcdWriter } from '#test/etcd/etcdWriter';
 import { tempFolder } from '#test/tempFolder';
 import { waitFor } from '#test/waitFor';

@@ -13,7 +13,7 @@ import { parse, parseAllDocuments, stringify } from 'yaml';
 import { utf8 } from '#common/cluster/bytes';
 import { wantsColour } from '#cli/terminal/style';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { CallFailure } from '#engine/sources/demo/failures';
+import { CallFailure } from '#engine/sources/demo/store/failures';
 import { RawEtcd } from '#test/etcd/rawEtcd';
 import { END, range } from '#test/lists/shards';
 import { makeCertificates, type Certificates } from '#test/network/certificates';

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { Locator } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import * as fake from '#test/apiServer/fakeCluster';
 import { startFaultProxy } from '#test/network/faultProxy';
 import { below, OVEN, service } from '../helm/charts';

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import type { AuditParams, AuditProgress } from '#protocol/reports/auditPage';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { runCommand } from '#test/processes/inProcess';
 import { connectTo, query, refusalOf, useServer, type Client } from '#test/processes/lspClient';
 import type { RequestFilter } from '#protocol/reports/requestFilter';

@@ -10,7 +10,7 @@ import {
 } from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { LspRequest } from '#protocol/messages/lsp';
 import { kubeconfigText } from '#test/apiServer/fakeApiServer';
 import { deadEndpoint } from '#test/network/ports';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { prefixEnd, utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { UsageProgress } from '#protocol/reports/usage';
 import { decodeRange } from '#test/etcd/rangeRequest';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';

@@ -15,7 +15,7 @@ import type {
 } from 'vscode-languageserver/node';
 import { waitFor } from '#test/waitFor';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';
 import {
   connectTo,

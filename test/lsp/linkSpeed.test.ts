@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { ListEvent } from '#protocol/model';
 import { startSlowLink } from '#test/network/slowLink';
 import { connectTo, list, useServer } from '#test/processes/lspClient';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { ScrapeSource } from '#protocol/reports/metrics';
 import { MAX_PART_LENGTH } from '#protocol/names';
 import { reservePort } from '#test/network/ports';

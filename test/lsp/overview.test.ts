@@ -6,7 +6,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { Overview, OverviewProgress } from '#protocol/reports/overview';
 import type { UsageReport } from '#protocol/reports/usage';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
 import { runCommand } from '#test/processes/inProcess';
 import { connectTo, query, refusalOf, statusWhere, useServer } from '#test/processes/lspClient';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { decodeRange } from '#test/etcd/rangeRequest';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';
 import { connectTo, list, query, rowsOf, useServer } from '#test/processes/lspClient';

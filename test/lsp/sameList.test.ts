@@ -1,7 +1,7 @@
 /** A query gives the same rows, notices and failure from `etcd-list run` and in the editor. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { FailureCode } from '#protocol/messages/errors';
 import { runCommand } from '#test/processes/inProcess';
 import { connectTo, refusalOf, rowsOf, startClient, type Client } from '#test/processes/lspClient';

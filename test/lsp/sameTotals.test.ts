@@ -7,7 +7,7 @@ import { Lists, type ListServer } from '#client/queries/lists';
 import { receiptText } from '#client/queries/receiptText';
 import { resultsText } from '#client/queries/resultText';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { takeHandle } from '#protocol/messages/handle';
 import type { ListEvent, ListQuery } from '#protocol/model';
 import type { PanelClient } from '#protocol/messages/panelRpc';

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CompletionList } from 'vscode-languageserver/node';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { SelectorField } from '#protocol/queries/check';
 import { startRecordingProxy } from '#test/etcd/recordingProxy';
 import {

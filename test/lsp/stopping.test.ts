@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { ListEvent } from '#protocol/model';
 import { connectTo, list, refusalOf, rowsOf, useServer } from '#test/processes/lspClient';
 import { waitFor } from '#test/waitFor';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Trace } from 'vscode-jsonrpc/node';
 import { redact } from '#client/lsp/redact';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { connectTo, useServer, type Client } from '#test/processes/lspClient';
 import { waitFor } from '#test/waitFor';
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { ListParams, ListQuery } from '#protocol/model';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { connectTo, query, useServer } from '#test/processes/lspClient';
 import { givenByRun } from '../../webview/panel/explain/estimateFromRun';
 import { continuedRun, freshRun, type Run } from '../../webview/panel/run/run';

@@ -5,8 +5,8 @@ import { exactly } from '#common/text/estimatedFigure';
 import { estimateHeap } from '#explain/cost/informerHeap';
 import { requestOf } from '#diagnosis/audit/count/requestShape';
 import { requestedResourceOf } from '#explain/ways/parseRequest';
-import { MvccStore } from '#engine/sources/demo/mvcc';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { MvccStore } from '#engine/sources/demo/store/mvcc';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { Oracle, oracleMissing } from './oracle';
 
 /** Of the measured heap, as docs/bench.md states it. */

@@ -1,7 +1,7 @@
 /** Reads upstream's own `/metrics`, and compares our report with the lists that upstream ran. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { metricsReport } from '#diagnosis/metrics/report';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
 import { etcdMissing } from '#test/etcd/etcdServer';
 import { sharedEtcd, type SharedEtcd } from '#test/etcd/sharedEtcd';
 import { Engine } from './engine';

@@ -1,7 +1,7 @@
 /** The built command line lists the Pods of an etcd. Needs neither Go nor an etcd on the machine. */
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { cli, expectCalm, receiptOf } from '#test/processes/cli';
 
 it('etcd-list get prints the matching rows and what they cost', async () => {

@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { connectTo, list, rowsOf, startProcess } from '#test/processes/lspClient';
 import { waitFor } from '#test/waitFor';
 

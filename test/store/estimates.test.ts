@@ -15,9 +15,9 @@ import {
 } from '#protocol/costs/compareWithReceipt';
 import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
-import { estimateOf } from '#explain/answer/estimate';
+import { estimateOf } from '#explain/answer/estimate/estimate';
 import type { EstimateRow, StoredKeys } from '#explain/cost/estimateModel';
-import { measuredKeys } from '#explain/answer/estimateSample';
+import { measuredKeys } from '#explain/answer/estimate/estimateSample';
 import { explain } from '#explain/answer/explain';
 import { decodeContinue } from '#engine/store/tokens/continueToken';
 import { nextOptions } from '#engine/lists/pages';

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '#common/time/clock';
 import { silentLog } from '#common/process/log';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed';
+import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed/seed';
 import { connect } from '#engine/etcd/connect';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';

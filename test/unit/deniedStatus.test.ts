@@ -7,7 +7,7 @@ import { statusView } from '#client/status/statusText';
 import { utf8 } from '#common/cluster/bytes';
 import { systemClock } from '#common/time/clock';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { CallFailure } from '#engine/sources/demo/failures';
+import { CallFailure } from '#engine/sources/demo/store/failures';
 import { statusLine } from '#lsp/connections/statusLog';
 import { longDialTimeout } from '#test/processes/longDialTimeout';
 import { connectTo, useServer } from '#test/processes/lspClient';

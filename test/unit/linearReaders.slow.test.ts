@@ -8,7 +8,7 @@ import type * as Manifest from '#selectors/language/manifest/manifestFile';
 import type * as Queries from '#selectors/language/query/yamlQueryFile';
 import type * as Report from '#diagnosis/metrics/report';
 import { diagnostic } from '#selectors/language/diagnostics';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
 import { stepCounter } from './support/countSteps';
 
 const repeat = (count: number, part: (i: number) => string): string =>

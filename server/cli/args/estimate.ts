@@ -2,7 +2,7 @@
 import { cellText } from '#common/text/escape';
 import { exactly } from '#common/text/estimatedFigure';
 import { thousands } from '#common/text/numbers';
-import { MAX_KEYS, parseShare } from '#explain/answer/parseStoredKeys';
+import { MAX_KEYS, parseShare } from '#explain/answer/estimate/parseStoredKeys';
 import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
 import { usageError } from '../exit';
 import { parseCount, parseSize } from './quantities';

@@ -1,6 +1,6 @@
 /** Flags that more than one command has. */
 import { cellText } from '#common/text/escape';
-import { checkListOptions, plainProblem } from '#selectors/language/query/checkListOptions';
+import { checkListOptions, plainProblem } from '#selectors/language/query/checks/checkListOptions';
 import { usageError } from '../exit';
 import { outputFormats, type OutputFormat } from '../output/formats';
 import { parseCount } from './quantities';

@@ -14,7 +14,7 @@ import {
 } from '#explain/compare/model';
 import { describeForecast } from '#explain/compare/describeForecast';
 import { comparisonFailure, hasFigures, type ComparedSubject } from '#explain/compare/words';
-import { sampleKeys } from '#explain/answer/measure';
+import { sampleKeys } from '#explain/answer/measure/measure';
 import type { Report } from '#protocol/reports/report';
 import { probeRangeStream } from '#engine/etcd/probe';
 import { checkListRequest, storeConfig, type PreparedList } from '#engine/lists/prepare';

@@ -5,7 +5,7 @@ import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { replaceWatchedPods } from '#engine/sources/demo/replacePods';
-import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed';
+import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed/seed';
 import type { DemoPlan } from '../args/demo';
 import type { Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';

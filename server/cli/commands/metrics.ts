@@ -2,13 +2,13 @@
 import { thousands } from '#common/text/numbers';
 import { lineWidth } from '#common/text/wrapText';
 import { ScrapeError } from '#engine/scrape/errors';
-import { metricsDocument, reportJson } from '#diagnosis/metrics/reportJson';
+import { metricsDocument, reportJson } from '#diagnosis/metrics/output/reportJson';
 import type { Scrape } from '#engine/scrape/model';
-import type { LiveScrapes } from '#engine/scrape/serverHealth';
+import type { LiveScrapes } from '#engine/scrape/live/serverHealth';
 import { metricsReport } from '#diagnosis/metrics/report';
-import { noListsText } from '#engine/scrape/noListsText';
+import { noListsText } from '#engine/scrape/read/noListsText';
 import { printReport } from '#protocol/reportLayout/printReport';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
 import { contextLabel } from '../args/contextFlags';
 import type { MetricsPlan } from '../args/metrics';
 import { note, warn, type Context } from '../context';

@@ -1,8 +1,8 @@
 /** `usage --context` and `usage --metrics`: what an API server says about its etcd. */
 import { cellText } from '#common/text/escape';
-import { ruleText } from '#engine/scrape/requestsInFlight';
-import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/serverUsage';
-import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
+import { ruleText } from '#engine/scrape/live/requestsInFlight';
+import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/storage/serverUsage';
+import { STORAGE_ROLES } from '#engine/scrape/names/storageRoles';
 import { lacksPermission, LockedOutError } from '#engine/sources/apiServer/client/errors';
 import type { Source } from '#engine/sources/source';
 import { LISTS_SECRETS } from '#protocol/reports/usage';

@@ -14,7 +14,7 @@ import {
 } from '#engine/store/tokens/continueToken';
 import { decodeRawUrlBase64 } from '#engine/store/tokens/goBase64';
 import { pastedToken } from '#selectors/language/continueTokens';
-import { repairToken, tokenAdvice } from '#selectors/language/query/repairToken';
+import { repairToken, tokenAdvice } from '#selectors/language/query/checks/repairToken';
 import { describeStandIn, describeTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
 import type { TokenPlan } from '../args/plan';
 import { note, type Context } from '../context';

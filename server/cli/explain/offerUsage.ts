@@ -1,6 +1,6 @@
 /** Leads from a list of many objects to `usage`, which says why there are so many. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
-import type { Summary } from '#explain/answer/summary';
+import type { Summary } from '#explain/answer/summary/summary';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 
 const MANY_OBJECTS = 300;

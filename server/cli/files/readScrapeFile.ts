@@ -1,15 +1,15 @@
 /** Reads a scrape for a command, and turns failures into command-line errors. */
 import { ScrapeError } from '#engine/scrape/errors';
 import type { Scrape } from '#engine/scrape/model';
-import { readScrape } from '#engine/scrape/readScrape';
-import { skippedLines } from '#engine/scrape/skippedLines';
+import { readScrape } from '#engine/scrape/read/readScrape';
+import { skippedLines } from '#engine/scrape/read/skippedLines';
 import { whyUnreadable } from '#engine/notices/unreadableFile';
 import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import { warn, type Context } from '../context';
 import { CliError, failure, StoppedError, usageError } from '../exit';
 import { interruptibleSteps } from '../terminal/interruptible';
 import { shownName, STDIN, UnreadableFileError } from './readText';
-import type { MetricRole } from '#engine/scrape/metricRole';
+import type { MetricRole } from '#engine/scrape/names/metricRole';
 
 /** Parses a file of Prometheus metrics, and warns about skipped lines. */
 export async function readScrapeFile(

@@ -1,6 +1,10 @@
 /** Gives a request from flags the advice that `lint` gives a query of a file. */
-import { checkListOptions } from '#selectors/language/query/checkListOptions';
-import { repairToken, tokenAdvice, tokenMistake } from '#selectors/language/query/repairToken';
+import { checkListOptions } from '#selectors/language/query/checks/checkListOptions';
+import {
+  repairToken,
+  tokenAdvice,
+  tokenMistake,
+} from '#selectors/language/query/checks/repairToken';
 import {
   refusalAdvice,
   SELECTOR_FLAGS,

@@ -66,7 +66,7 @@ export class UserServer {
     const { hasNoApiServer } = await this.readServer();
     if (hasNoApiServer && !connection.importedManifest && !kubernetesVersion) return undefined;
 
-    const { serverOfOwnRun } = await import('#explain/answer/planOfRun');
+    const { serverOfOwnRun } = await import('#explain/answer/plan/planOfRun');
     const run = pageEnds && { pageEnds, etcd: etcd.reader, signal: this.context.signal };
     return serverOfOwnRun(list, await this.facts(), run);
   }

@@ -101,7 +101,7 @@ export class ClusterInputs {
     const file = this.plan.server.metricsFile;
     if (file === undefined) return [];
 
-    const { readScrape } = await import('#engine/scrape/readScrape');
+    const { readScrape } = await import('#engine/scrape/read/readScrape');
     const { describeScrape } = await import('#engine/sources/describe/describeScrape');
     const { clock, signal } = this.context;
     const options = { clock, signal, runStep: interruptibleSteps(signal) };

@@ -1,5 +1,5 @@
 /** Gives a command's report to the tool of `mcp` that runs it, as typed data. */
-import type { MetricsDocument } from '#diagnosis/metrics/reportJson';
+import type { MetricsDocument } from '#diagnosis/metrics/output/reportJson';
 import type { AuditDocument } from '../audit/auditData';
 import type { Context } from '../context';
 import type { ExplainAnswer } from '../explain/explainOutput';

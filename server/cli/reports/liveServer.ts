@@ -1,7 +1,7 @@
 /** What `overview` and `metrics` print while they watch an API server, and after Ctrl-C. */
 import { lowerFirst } from '#common/text/sentences';
-import type { ServerHealth } from '#engine/scrape/serverHealth';
-import { readinessText } from '#diagnosis/metrics/liveFindings';
+import type { ServerHealth } from '#engine/scrape/live/serverHealth';
+import { readinessText } from '#diagnosis/metrics/findings/liveFindings';
 import { closedByReader, warn, type Context } from '../context';
 
 /** Returns a listener that warns once if the API server is not ready, long before the report. */

@@ -2,7 +2,7 @@
 import { programWord } from '#common/shell/shellWord';
 import type { Query, QueryRequest } from '#selectors/language/query/model';
 import { referenceTo } from '#selectors/language/query/references';
-import { commandHeading, requestHeading } from '#selectors/language/query/requestHeading';
+import { commandHeading, requestHeading } from '#selectors/language/query/blocks/requestHeading';
 import type { RunPlan } from '../args/run';
 import { requestArgs, requestFromQuery } from './planForQuery';
 

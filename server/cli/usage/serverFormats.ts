@@ -1,7 +1,7 @@
 /** What an API server says about its etcd, as CSV or JSON. */
 import { csvText } from '#common/text/csv';
 import { indentedJson } from '#engine/kube/print/json';
-import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { ServerUsage } from '#engine/scrape/storage/serverUsage';
 import { averageBytes, serverReport } from '#diagnosis/usage/serverReport';
 import { isUncounted, judgeServer, serverNotes } from '#diagnosis/usage/serverVerdict';
 import { findingJson, remedyJson } from './etcdFormats';

@@ -3,7 +3,7 @@ import { sum } from '#common/collections/sum';
 import { counted, thousands } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import type { InputSpan } from '#diagnosis/questions/model';
-import { lengthOf } from '#diagnosis/questions/periods';
+import { lengthOf } from '#diagnosis/questions/traffic/periods';
 import { PAUSE_MS } from '#diagnosis/questions/tuning';
 import { MIN_INPUT_MS, type BlindSpot } from '#diagnosis/questions/verdict';
 import type { ServerFacts } from '#explain/facts/serverFacts';

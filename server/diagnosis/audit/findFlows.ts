@@ -1,6 +1,6 @@
 /** Finds the priority levels of a log's requests: in the API server's own log, or by the cluster's FlowSchemas. */
 import type { CountedInput, Flow, Traffic } from '#diagnosis/questions/model';
-import { isFlowControlRejection, wasServed } from '#diagnosis/questions/rows';
+import { isFlowControlRejection, wasServed } from '#diagnosis/questions/traffic/rows';
 import type { FactSources } from './askFacts';
 import type { TallyRow } from './count/row';
 import { matchRow, parseFlowSchemas } from './flowSchemas';

@@ -1,9 +1,9 @@
 /** Finds the clients that list the same objects again and again while their watches of them get 403. */
 import { sum } from '#common/collections/sum';
-import { groupsOf } from '#diagnosis/questions/groups';
+import { groupsOf } from '#diagnosis/questions/traffic/groups';
 import type { InputSpan, RefusedInformer, Traffic } from '#diagnosis/questions/model';
-import { datesOf, rowsWithin, widened } from '#diagnosis/questions/periods';
-import { countOf, isMost, rowsOf, wasServed } from '#diagnosis/questions/rows';
+import { datesOf, rowsWithin, widened } from '#diagnosis/questions/traffic/periods';
+import { countOf, isMost, rowsOf, wasServed } from '#diagnosis/questions/traffic/rows';
 import { REACTION_MS } from '#diagnosis/questions/tuning';
 import { withAnyValues } from './count/requestShape';
 import type { ReadGroup } from './count/row';

@@ -3,7 +3,7 @@ import { thousands } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import type { ErrorAdvice } from '#protocol/wording/errorAdvice';
 import { lineTime } from '#diagnosis/audit/log/forms/logLines';
-import { groupsOf } from '#diagnosis/questions/groups';
+import { groupsOf } from '#diagnosis/questions/traffic/groups';
 import { IF_410_IS_RETRIED } from '#diagnosis/reasons/listReasons';
 import { CACHER } from './errorContext';
 

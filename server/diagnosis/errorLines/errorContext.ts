@@ -12,7 +12,7 @@ import {
 } from '#selectors/language/selectors/fieldAdvice';
 import { similarFields } from '#selectors/language/selectors/fieldSelectorFixes';
 import { refusalAdvice } from '#selectors/language/selectors/selectorAdvice';
-import { tokenAdvice } from '#selectors/language/query/repairToken';
+import { tokenAdvice } from '#selectors/language/query/checks/repairToken';
 import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
 import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
 import { reasonById, reasonOfLine, withOwner } from '#diagnosis/reasons/findReason';

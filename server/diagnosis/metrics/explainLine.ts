@@ -2,16 +2,21 @@
 import { qualifiedName } from '#common/cluster/groupResource';
 import { figureText, ratioText, workText } from '#common/text/figures';
 import { bytesText } from '#common/text/numbers';
-import { isOtherRequest, resourceOfLabels } from '#engine/scrape/families';
+import { isOtherRequest, resourceOfLabels } from '#engine/scrape/names/families';
 import type { ServerScrape } from '#engine/scrape/model';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
-import { countFault, SampleError, SampleParser, type Sample } from '#engine/scrape/sampleParser';
-import type { ApiRequests } from '#engine/scrape/apiRequests';
-import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
-import { resourceLoads, type ResourceLoad } from '#engine/scrape/resourceLoads';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
+import {
+  countFault,
+  SampleError,
+  SampleParser,
+  type Sample,
+} from '#engine/scrape/read/sampleParser';
+import type { ApiRequests } from '#engine/scrape/requests/apiRequests';
+import type { CacheLists, EtcdLists } from '#engine/scrape/requests/listCounts';
+import { resourceLoads, type ResourceLoad } from '#engine/scrape/requests/resourceLoads';
 import { NEWEST_VERSION } from '#protocol/kubernetes';
-import { ratio } from './verdict';
-import { cacheVerdictText, judgeEtcdLists, type VerdictText } from './verdictText';
+import { ratio } from './lists/verdict';
+import { cacheVerdictText, judgeEtcdLists, type VerdictText } from './lists/verdictText';
 
 export interface LineExplanation {
   /** What the line's number means. */

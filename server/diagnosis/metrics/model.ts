@@ -1,10 +1,10 @@
 /** What the steps from scrapes to findings pass to each other. */
 import type { ServerScrape } from '#engine/scrape/model';
-import type { RequestSample } from '#engine/scrape/requestsInFlight';
-import type { ResourceLoad } from '#engine/scrape/resourceLoads';
-import type { WebhookCalls } from '#engine/scrape/webhooks';
+import type { RequestSample } from '#engine/scrape/live/requestsInFlight';
+import type { ResourceLoad } from '#engine/scrape/requests/resourceLoads';
+import type { WebhookCalls } from '#engine/scrape/requests/webhooks';
 import type { Card } from '#protocol/reports/report';
-import type { Wording } from '#diagnosis/questions/describeCause';
+import type { Wording } from '#diagnosis/questions/wording/describeCause';
 import type { Diagnosis } from '#diagnosis/questions/diagnose';
 import type { Traffic } from '#diagnosis/questions/model';
 import type { ServerFacts } from '#explain/facts/serverFacts';

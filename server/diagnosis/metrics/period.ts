@@ -2,7 +2,7 @@
 import { sum } from '#common/collections/sum';
 import { duration } from '#common/text/time';
 import type { ServerScrape } from '#engine/scrape/model';
-import { SERVER_LEASES } from '#engine/scrape/ownReads';
+import { SERVER_LEASES } from '#engine/scrape/requests/ownReads';
 
 export interface ScrapePeriod {
   readonly seconds: number;

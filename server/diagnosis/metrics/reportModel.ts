@@ -1,14 +1,14 @@
 /** A finished report on scrapes, as data. */
-import type { ScrapedMember } from '#engine/scrape/etcdMetrics';
+import type { ScrapedMember } from '#engine/scrape/storage/etcdMetrics';
 import type { Note, QueryGuess, ServerScrape } from '#engine/scrape/model';
 import type { HealthCheck, Status } from '#protocol/reports/report';
 import type { ScrapePeriod } from './period';
-import type { ResourceRow } from './resourceRows';
+import type { ResourceRow } from './lists/resourceRows';
 import type { MetricsSort } from './sorts';
-import type { RankedCosts } from './costs';
-import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
-import type { CacheVerdict, EtcdListVerdict } from './verdict';
-import type { VerdictText } from './verdictText';
+import type { RankedCosts } from './lists/costs';
+import type { CacheLists, EtcdLists } from '#engine/scrape/requests/listCounts';
+import type { CacheVerdict, EtcdListVerdict } from './lists/verdict';
+import type { VerdictText } from './lists/verdictText';
 import type { MetricsFinding, RequestRow } from './model';
 
 export interface EtcdRow extends EtcdLists {

@@ -3,9 +3,9 @@
  * its field or its value is listed here, so a new field cannot leak.
  */
 import { BUILT_IN } from '#engine/kube/resources/resources';
-import { ROLES } from '#engine/scrape/families';
-import { DUMP_PATH } from '#engine/scrape/requestsInFlight';
-import type { ServerReading } from '#engine/scrape/serverReading';
+import { ROLES } from '#engine/scrape/names/families';
+import { DUMP_PATH } from '#engine/scrape/live/requestsInFlight';
+import type { ServerReading } from '#engine/scrape/live/serverReading';
 import type { EtcdReading } from '#protocol/reports/overview';
 import { Anonymizer } from '#diagnosis/audit/anonymize';
 import {
@@ -16,8 +16,8 @@ import {
   PUBLIC_USERS,
   words,
 } from '#diagnosis/audit/publicNames';
-import { isKubernetes } from '#diagnosis/questions/isKubernetes';
-import { familyOf } from '#diagnosis/metrics/describeSample';
+import { isKubernetes } from '#diagnosis/questions/traffic/isKubernetes';
+import { familyOf } from '#diagnosis/metrics/findings/describeSample';
 
 /** Fields and labels whose values Kubernetes or we choose, never a user. */
 const KEPT_FIELDS: ReadonlySet<string> = new Set(

@@ -3,13 +3,13 @@ import { findLimit } from '#common/cluster/databaseLimit';
 import { sum } from '#common/collections/sum';
 import { shareText } from '#common/text/figures';
 import { bytesText, counted } from '#common/text/numbers';
-import type { Watching } from '#engine/scrape/serverReading';
-import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { Watching } from '#engine/scrape/live/serverReading';
+import type { ServerUsage } from '#engine/scrape/storage/serverUsage';
 import type { Cluster } from '#protocol/reports/etcdUsage';
 import type { Bars, Gauge } from '#protocol/reports/overview';
 import { rowBytes, type UsageReport } from '#protocol/reports/usage';
 import { estimated, measured, UNKNOWN_CELL } from '#protocol/reportLayout/table';
-import { accountName, seenAccounts } from '#diagnosis/metrics/describeSample';
+import { accountName, seenAccounts } from '#diagnosis/metrics/findings/describeSample';
 
 export const MAX_BARS = 4;
 /** Fewer sightings neither fill a bar nor give a share, so that a stray request does not look like load. */

@@ -1,14 +1,14 @@
 /** Joins the answers of `metrics` and `usage`. They do the judging and the wording. */
 import { counted } from '#common/text/numbers';
-import { DUMP_PATH, ruleText } from '#engine/scrape/requestsInFlight';
-import type { LiveScrapes, ServerHealth } from '#engine/scrape/serverHealth';
-import type { ServerReading, Watching } from '#engine/scrape/serverReading';
+import { DUMP_PATH, ruleText } from '#engine/scrape/live/requestsInFlight';
+import type { LiveScrapes, ServerHealth } from '#engine/scrape/live/serverHealth';
+import type { ServerReading, Watching } from '#engine/scrape/live/serverReading';
 import type { EtcdReading, Overview, OverviewPart } from '#protocol/reports/overview';
 import type { Status } from '#protocol/reports/report';
 import { NOT_COUNTED, type UsageReport } from '#protocol/reports/usage';
 import { SEVERITY_RANKS, sortBySeverity } from '#diagnosis/questions/verdict';
 import { newerServerText } from '#explain/facts/newerServer';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
 import { periodText } from '#diagnosis/metrics/period';
 import { metricsReport } from '#diagnosis/metrics/report';
 import type { MetricsReport } from '#diagnosis/metrics/reportModel';

@@ -1,14 +1,14 @@
 /** What a finding can be about. */
 import { sum } from '#common/collections/sum';
-import type { Episode } from './episodes';
-import type { Link } from './links';
-import type { Location } from './locate';
+import type { Episode } from './traffic/episodes';
+import type { Link } from './demand/links';
+import type { Location } from './symptoms/locate';
 import type { Traffic } from './model';
-import { downtime, type Restart } from './restart';
-import type { SenderDemand } from './senderDemand';
-import type { StatedCause } from './statedCauses';
-import type { Suspect } from './suspects';
-import type { Symptom } from './symptoms';
+import { downtime, type Restart } from './symptoms/restart';
+import type { SenderDemand } from './demand/senderDemand';
+import type { StatedCause } from './symptoms/statedCauses';
+import type { Suspect } from './demand/suspects';
+import type { Symptom } from './symptoms/symptoms';
 
 /** A sender whose load is needless or does harm. It may also be a Kubernetes component. */
 export interface ClientCause {

@@ -5,12 +5,12 @@ import { duration } from '#common/text/time';
 import type { HealthCheck } from '#protocol/reports/report';
 import { REQUEST_TIMEOUT_MS } from '#diagnosis/audit/log/timeLimit';
 import { isOutage, symptomsOf, type Cause } from './causes';
-import { slowMeanMs } from './contrast';
+import { slowMeanMs } from './symptoms/contrast';
 import type { CountedInput, CountedRow, Traffic } from './model';
-import { isForOneObject, showsLatency } from './latency';
-import { countOf, hasFailed, medianMs, msPerRequest, rowsOf, wasServed } from './rows';
-import { isExpectedRefusal } from './statedCauses';
-import { serverShare, type Symptom } from './symptoms';
+import { isForOneObject, showsLatency } from './traffic/latency';
+import { countOf, hasFailed, medianMs, msPerRequest, rowsOf, wasServed } from './traffic/rows';
+import { isExpectedRefusal } from './symptoms/statedCauses';
+import { serverShare, type Symptom } from './symptoms/symptoms';
 import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS, RISE } from './tuning';
 
 /** A server whose typical answer for one object takes this long is not fast. */

@@ -1,5 +1,5 @@
 /** What the files of the table of reasons share. */
-import type { Counter } from '#engine/scrape/families';
+import type { Counter } from '#engine/scrape/names/families';
 import type { CounterRule } from './model';
 
 /** Words a thing with its article: `the webhook audit`, or `a webhook` if its name is unknown. */

@@ -1,6 +1,6 @@
 /** Why requests fail or wait, in the words of the server, of etcd or of a client library. */
-import type { Counter } from '#engine/scrape/families';
-import type { MetricRole } from '#engine/scrape/metricRole';
+import type { Counter } from '#engine/scrape/names/families';
+import type { MetricRole } from '#engine/scrape/names/metricRole';
 
 /**
  * The part at fault. With `client`, the server rightly refuses a request. `flowControl` is only a

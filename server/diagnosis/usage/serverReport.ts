@@ -1,8 +1,12 @@
 /** The report on what an API server says about its etcd. */
 import { perSecondText, shareText } from '#common/text/figures';
 import { bytesText, counted, thousands } from '#common/text/numbers';
-import { SERVER_LEASES } from '#engine/scrape/ownReads';
-import type { ReportedResource, ResourceWrites, ServerUsage } from '#engine/scrape/serverUsage';
+import { SERVER_LEASES } from '#engine/scrape/requests/ownReads';
+import type {
+  ReportedResource,
+  ResourceWrites,
+  ServerUsage,
+} from '#engine/scrape/storage/serverUsage';
 import type { Table } from '#protocol/reports/report';
 import type { UsageItem, UsageReport } from '#protocol/reports/usage';
 import {

@@ -1,6 +1,6 @@
 /** The increase of counters between two scrapes of the same API servers. */
 import { counted } from '#common/text/numbers';
-import type { Counter } from './families';
+import type { Counter } from './names/families';
 import type { Note, ServerScrape } from './model';
 import { ScrapeError } from './errors';
 import { changesBetween } from './servers';

@@ -1,8 +1,8 @@
 /** Parsed scrapes and their errors. */
-import type { Counter, Dialect } from './families';
-import type { RequestSample } from './requestsInFlight';
-import type { Sample } from './sampleParser';
-import type { StoredObjects } from './storedCounts';
+import type { Counter, Dialect } from './names/families';
+import type { RequestSample } from './live/requestsInFlight';
+import type { Sample } from './read/sampleParser';
+import type { StoredObjects } from './storage/storedCounts';
 
 /** One API server at one time. */
 export interface ServerScrape {

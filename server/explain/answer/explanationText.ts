@@ -5,7 +5,7 @@ import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import type { ServingWay } from '#protocol/costs/estimate';
 import type { Chain, ChainStep } from '#protocol/messages/explain';
 import type { Estimate } from '#explain/cost/estimateModel';
-import { costSummary, estimateText } from './estimateText';
+import { costSummary, estimateText } from './estimate/estimateText';
 import {
   isFork,
   likelyPath,

@@ -6,8 +6,8 @@ import type { EtcdEstimate } from '#protocol/costs/estimate';
 import type { Report } from '#protocol/reports/report';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { sumOf } from '#explain/cost/figures';
-import { matchText, sourceTexts } from '#explain/answer/assumptions';
-import { keysText, storedText } from '#explain/answer/estimateText';
+import { matchText, sourceTexts } from '#explain/answer/estimate/assumptions';
+import { keysText, storedText } from '#explain/answer/estimate/estimateText';
 import {
   estimated,
   numberColumn,

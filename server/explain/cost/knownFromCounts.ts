@@ -1,6 +1,6 @@
 /** What counts of stored objects say about the range of one request. */
 import { exactly, type Figure } from '#common/text/estimatedFigure';
-import type { StoredObjects } from '#engine/scrape/storedCounts';
+import type { StoredObjects } from '#engine/scrape/storage/storedCounts';
 import type { KnownObjects } from './model';
 
 /** Stored objects by `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` for a counted namespace. */

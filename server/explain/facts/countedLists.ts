@@ -1,6 +1,6 @@
 /** The lists that an API server's own counters show as read from etcd. */
 import type { Scrape } from '#engine/scrape/model';
-import { resourceLoads } from '#engine/scrape/resourceLoads';
+import { resourceLoads } from '#engine/scrape/requests/resourceLoads';
 import type { FactOrigin } from './origin';
 
 export interface CountedLists {

@@ -2,8 +2,8 @@
 import type { ClientOptions } from '#engine/sources/apiServer/client/contextClient';
 import { plainMessage } from '#engine/notices/failureText';
 import type { Scrape } from '#engine/scrape/model';
-import { noListsText } from '#engine/scrape/noListsText';
-import { readScrape } from '#engine/scrape/readScrape';
+import { noListsText } from '#engine/scrape/read/noListsText';
+import { readScrape } from '#engine/scrape/read/readScrape';
 import type { MetricsRead } from '#protocol/reports/metrics';
 import { contextSource, sameSource, type SourceId } from '#protocol/connections/sources';
 import { openSource } from '#engine/sources/openSource';

@@ -9,9 +9,9 @@ import type {
 } from '#protocol/messages/explain';
 import { laneOn, rankedFigure } from '#protocol/costs/rankedFigure';
 import type { CostWithLane, Format } from '#explain/cost/model';
-import { findBasis } from '#explain/answer/basis';
+import { findBasis } from '#explain/answer/measure/basis';
 import type { StoredKeys } from '#explain/cost/estimateModel';
-import { keysText, storedText } from '#explain/answer/estimateText';
+import { keysText, storedText } from '#explain/answer/estimate/estimateText';
 import { etcdExceptions } from '#explain/answer/whyEtcd';
 import { otherEtcdOf } from '#explain/answer/otherEtcd';
 import { askedFormat } from '#explain/cost/sizes';
@@ -19,14 +19,14 @@ import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { sizeText } from '#explain/answer/figureText';
 import type { Explanation } from '#explain/ways/model';
-import { parseStoredKeys } from '#explain/answer/parseStoredKeys';
-import { servedBasis } from '#explain/answer/servedRun';
+import { parseStoredKeys } from '#explain/answer/estimate/parseStoredKeys';
+import { servedBasis } from '#explain/answer/measure/servedRun';
 import {
   summarize,
   withoutUnusedPages,
   type EstimateBasis,
   type MissingInput,
-} from '#explain/answer/summary';
+} from '#explain/answer/summary/summary';
 
 interface Explained {
   readonly explanation: Explanation;

@@ -7,7 +7,7 @@ import {
   checkListOptions,
   plainProblem,
   type OptionProblem,
-} from '#selectors/language/query/checkListOptions';
+} from '#selectors/language/query/checks/checkListOptions';
 import type { CacheStatus } from '#engine/store/cache/interfaces';
 import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
 import { NEWEST_VERSION } from '#engine/store/cache/versions/version';

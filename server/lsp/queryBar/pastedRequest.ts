@@ -23,7 +23,7 @@ import { fileContextOf } from '../queries/fileContext';
 import { fileRequestOf } from '../queries/fileRequest';
 import { isError, type Diagnostic } from '#selectors/language/diagnostics';
 import type { Query } from '#selectors/language/query/model';
-import { mentionsList } from '#selectors/language/query/scriptLines';
+import { mentionsList } from '#selectors/language/query/blocks/scriptLines';
 import { RUNS_FIRST_LIST } from '#selectors/language/shell/kubectlFlags';
 
 /** The usual alias, at the start of a command. */

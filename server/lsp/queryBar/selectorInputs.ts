@@ -6,7 +6,7 @@ import { DIAGNOSTICS } from '#selectors/language/rules';
 import { shownMessage } from '#selectors/language/firstSentence';
 import { isTarget } from '#selectors/language/manifest/summaries/summary';
 import type { CompletionContext, SelectorInfo, SelectorTarget } from '#selectors/language/model';
-import { completionContext } from '#selectors/language/query/completion';
+import { completionContext } from '#selectors/language/query/editor/completion';
 import {
   checkSelectorText,
   type CheckedSelector,

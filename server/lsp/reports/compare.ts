@@ -2,7 +2,7 @@ import type { Clock } from '#common/time/clock';
 import type { Arriving } from '#common/text/arrivingText';
 import { asSentence } from '#common/text/sentences';
 import { kindNames } from '#engine/lists/targets/kindNames';
-import { serverOfOwnRun } from '#explain/answer/planOfRun';
+import { serverOfOwnRun } from '#explain/answer/plan/planOfRun';
 import { unrunServerText } from '#protocol/wording/planLines';
 import { compareWays, type CompareHooks } from '#explain/compare/compare';
 import { forecastOf } from '#explain/compare/forecast';
@@ -20,7 +20,7 @@ import type {
   WaysForecast,
 } from '#protocol/reports/compare';
 import type { Failure } from '#protocol/messages/errors';
-import { sampleKeys } from '#explain/answer/measure';
+import { sampleKeys } from '#explain/answer/measure/measure';
 import { createStore } from '#engine/store/list/list';
 import { isUnfiltered } from '#engine/store/items/predicate';
 import { connectionFacts } from '../connections/known/connectionFacts';

@@ -4,13 +4,13 @@ import { cellText } from '#common/text/escape';
 import { asSentence } from '#common/text/sentences';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import { ScrapeError } from '#engine/scrape/errors';
-import { skippedLines } from '#engine/scrape/skippedLines';
+import { skippedLines } from '#engine/scrape/read/skippedLines';
 import { explainLine } from '#diagnosis/metrics/explainLine';
 import type { ClusterScrapes, Scrape } from '#engine/scrape/model';
-import type { ServerHealth } from '#engine/scrape/serverHealth';
+import type { ServerHealth } from '#engine/scrape/live/serverHealth';
 import { metricsReport } from '#diagnosis/metrics/report';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
-import { rankingOf } from '#diagnosis/metrics/resourceTable';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
+import { rankingOf } from '#diagnosis/metrics/output/resourceTable';
 import { printReport } from '#protocol/reportLayout/printReport';
 import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type {

@@ -1,6 +1,6 @@
 /** What fills the connected etcd, measured as `etcd-list usage` does. */
 import { asSentence } from '#common/text/sentences';
-import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { ServerUsage } from '#engine/scrape/storage/serverUsage';
 import { plainMessage } from '#engine/notices/failureText';
 import { isForbidden, UntriedKindsError } from '#engine/sources/apiServer/client/errors';
 import type { EtcdUsage } from '#protocol/reports/etcdUsage';

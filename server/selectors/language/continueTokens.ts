@@ -1,7 +1,7 @@
 /** Finds continue tokens in a document or in pasted text. */
 import { parseJson } from '#common/input/parseJson';
 import { readCutToken, type CutToken } from './cutTokens';
-import { CACHE_PLACEHOLDER, percentDecoded, repairToken } from './query/repairToken';
+import { CACHE_PLACEHOLDER, percentDecoded, repairToken } from './query/checks/repairToken';
 
 export type TokenPlace = 'raw' | 'quoted' | 'parameter' | 'metadata' | 'text';
 

@@ -7,7 +7,7 @@ import { hasWebToken, WEB_TOKEN_WARNING } from '#common/secrets/webTokens';
 import { decodeContinue, TokenError, type DecodedToken } from '#engine/store/tokens/continueToken';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from '#engine/store/tokens/goBase64';
 import { parseTokenJson, type TokenFields } from '#engine/store/tokens/tokenJson';
-import { repairToken, tokenAdvice } from './query/repairToken';
+import { repairToken, tokenAdvice } from './query/checks/repairToken';
 
 export interface TokenExplanation {
   /** The JSON inside, printable; empty when there is none. */

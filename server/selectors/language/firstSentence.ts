@@ -4,7 +4,7 @@ import { truncate } from '#common/text/escape';
 import { typographic } from '#common/input/typography';
 import { withoutWebTokens } from '#common/secrets/webTokens';
 import type { Diagnostic } from './diagnostics';
-import { tokenAdvice, VARIABLE } from './query/repairToken';
+import { tokenAdvice, VARIABLE } from './query/checks/repairToken';
 
 /** The message as it is shown. `document` is the text that the span belongs to. */
 export function shownMessage(shown: Diagnostic, document: string): string {

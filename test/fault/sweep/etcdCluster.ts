@@ -1,6 +1,6 @@
 /** What the sweep's etcd stores: a small cluster with a short history. */
 import { utf8 } from '#common/cluster/bytes';
-import type { MvccStore } from '#engine/sources/demo/mvcc';
+import type { MvccStore } from '#engine/sources/demo/store/mvcc';
 import {
   deployment,
   namespace,

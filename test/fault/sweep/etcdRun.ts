@@ -2,7 +2,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import type { MvccStore } from '#engine/sources/demo/mvcc';
+import type { MvccStore } from '#engine/sources/demo/store/mvcc';
 import { fillCluster } from './etcdCluster';
 import { startEtcdProxy } from './etcdProxy';
 import type { Outcome, Requests } from './sweep';

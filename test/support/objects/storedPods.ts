@@ -1,8 +1,8 @@
 /** Pods of about 2.6 kB as a cluster stores them, the same for the same count. */
-import { encodePod, podTemplate } from '#engine/sources/demo/seedPods';
-import type { SeedPod, Workload } from '#engine/sources/demo/seedPlan';
-import { Random } from '#engine/sources/demo/seedRandom';
-import { SeedFields, type Seeding } from '#engine/sources/demo/seedWriter';
+import { encodePod, podTemplate } from '#engine/sources/demo/seed/seedPods';
+import type { SeedPod, Workload } from '#engine/sources/demo/seed/seedPlan';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
+import { SeedFields, type Seeding } from '#engine/sources/demo/seed/seedWriter';
 
 const podsPerWorkload = 20;
 const nodeCount = 100;

@@ -1,6 +1,6 @@
 /** Valid lines for the referees of typing, in each kind of file in which we complete. */
 import { BUILT_IN } from '#engine/kube/resources/resources';
-import { QUERY_FIELDS } from '#selectors/language/query/yamlQuery';
+import { QUERY_FIELDS } from '#selectors/language/query/forms/yamlQuery';
 import { KUBECTL_GET_FLAGS } from '#selectors/language/shell/kubectlFlags';
 
 export const FILE_KINDS = {

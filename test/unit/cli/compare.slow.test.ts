@@ -6,7 +6,7 @@ import { askYes } from '#cli/terminal/prompt';
 import type { Context } from '#cli/context';
 import { systemClock } from '#common/time/clock';
 import { utf8 } from '#common/cluster/bytes';
-import type { CallRecord } from '#engine/sources/demo/calls';
+import type { CallRecord } from '#engine/sources/demo/grpc/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { EventEmitter } from 'node:events';
 import { keptContext } from './support';

@@ -10,7 +10,7 @@ import { verbatimText } from '#common/sourceText/mappedText';
 import { explainLoggedError } from '#diagnosis/errorLines/explainErrors';
 import { hoverToken } from '#lsp/tokens/tokenHover';
 import { explainToken } from '#selectors/language/explainContinueToken';
-import { tokenAdvice } from '#selectors/language/query/repairToken';
+import { tokenAdvice } from '#selectors/language/query/checks/repairToken';
 import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
 import { builtInSelectableFields } from '#selectors/language/selectors/selectableFields';
 import { startFakeCluster } from '#test/apiServer/fakeCluster';

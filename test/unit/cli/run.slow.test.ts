@@ -13,7 +13,7 @@ import { planForQuery, continueArgs } from '#cli/run/planForQuery';
 import { queryHeading } from '#cli/run/heading';
 import { systemClock } from '#common/time/clock';
 import { utf8 } from '#common/cluster/bytes';
-import type { CallRecord } from '#engine/sources/demo/calls';
+import type { CallRecord } from '#engine/sources/demo/grpc/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { openQueries } from '#selectors/language/openDocument';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { NOT_COUNTED } from '#protocol/reports/usage';
 import { kubeconfigText, startFakeApiServer } from '#test/apiServer/fakeApiServer';
 import { service, startFakeCluster } from '#test/apiServer/fakeCluster';

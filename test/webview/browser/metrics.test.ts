@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { metricsRead } from '#lsp/reports/readMetrics';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
 import type { MetricsPageReport } from '#protocol/reports/metrics';
 import { busyLoads, quietLoads, scrapeText } from '#test/reports/sampleScrape';
 import { accessibilityFaults } from '../../e2e/support/axe';

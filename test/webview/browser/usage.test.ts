@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { printUsage } from '#cli/usage/printUsage';
-import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { ServerUsage } from '#engine/scrape/storage/serverUsage';
 import type { UsageReport } from '#protocol/reports/usage';
 import { textCell } from '#protocol/reportLayout/table';
 import { etcdReport } from '#diagnosis/usage/etcdReport';

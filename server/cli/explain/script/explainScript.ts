@@ -10,7 +10,7 @@ import type { ServerFacts } from '#explain/facts/serverFacts';
 import { openQueries } from '#selectors/language/openDocument';
 import type { Query, QueryDocument } from '#selectors/language/query/model';
 import type { QueryFileOptions } from '#selectors/language/query/options';
-import { requestHeading } from '#selectors/language/query/requestHeading';
+import { requestHeading } from '#selectors/language/query/blocks/requestHeading';
 import { STAND_IN } from '#selectors/language/script/getQueries';
 import { readScript, type ScriptPlace } from '#selectors/language/script/scriptGets';
 import type { ScriptKind } from '#selectors/language/script/scriptShell';

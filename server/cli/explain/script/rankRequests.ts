@@ -8,8 +8,8 @@ import {
   rankingValue,
   type RankedFigure,
 } from '#protocol/costs/rankedFigure';
-import { findBasis } from '#explain/answer/basis';
-import { yourServer } from '#explain/answer/yourLane';
+import { findBasis } from '#explain/answer/measure/basis';
+import { yourServer } from '#explain/answer/plan/yourLane';
 import { estimateCost } from '#explain/cost/estimateCost';
 import type { KnownObjects } from '#explain/cost/model';
 import type { ServerFacts } from '#explain/facts/serverFacts';

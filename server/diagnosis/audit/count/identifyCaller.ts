@@ -1,6 +1,6 @@
 /** Which program sent a request. */
 import { counted, thousands } from '#common/text/numbers';
-import { isKubernetes } from '#diagnosis/questions/isKubernetes';
+import { isKubernetes } from '#diagnosis/questions/traffic/isKubernetes';
 
 export interface Caller {
   /** The user agent's name, such as `kubectl`. */

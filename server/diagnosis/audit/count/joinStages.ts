@@ -1,5 +1,5 @@
 /** Joins the events of a request's stages, in any order and from any number of files. */
-import { blamesServer } from '#diagnosis/questions/rows';
+import { blamesServer } from '#diagnosis/questions/traffic/rows';
 import type { LoggedLine, LoggedRequest } from '../log/loggedRequest';
 import { copied } from './keep';
 import { SeenIds } from './seenIds';

@@ -9,7 +9,7 @@ import type {
   CountedRow,
   Period,
 } from '#diagnosis/questions/model';
-import { bucketStart } from '#diagnosis/questions/periods';
+import { bucketStart } from '#diagnosis/questions/traffic/periods';
 import { OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import { NAME_SEPARATOR, type LoggedRequest } from '../log/loggedRequest';
 import { copied, dropLighter } from './keep';

@@ -1,7 +1,7 @@
 /** Finds the row and the group of a request. A full table drops its lighter half. */
 import { sum } from '#common/collections/sum';
-import type { NonEmpty } from '#diagnosis/questions/groups';
-import { isKubernetes } from '#diagnosis/questions/isKubernetes';
+import type { NonEmpty } from '#diagnosis/questions/traffic/groups';
+import { isKubernetes } from '#diagnosis/questions/traffic/isKubernetes';
 import { identifyCaller, namespaceOfAccount, type Caller } from './identifyCaller';
 import { copied, dropLighter, flatKey, limited, NameCounter } from './keep';
 import { findPools } from './pools';

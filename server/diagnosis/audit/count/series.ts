@@ -7,7 +7,7 @@ import {
   type InputSpan,
   type RequestOutcome,
 } from '#diagnosis/questions/model';
-import { bucketStart, indexFrom } from '#diagnosis/questions/periods';
+import { bucketStart, indexFrom } from '#diagnosis/questions/traffic/periods';
 import { OBJECTIVE_MS, WINDOW_MS } from '#diagnosis/questions/tuning';
 import { PERIOD_COUNT, PERIODS } from '../query/columns';
 import { copied } from './keep';

@@ -7,7 +7,7 @@ import { counted, roughBytes } from '#common/text/numbers';
 import type { AuditAdvice } from '#protocol/reports/audit';
 import { ADVICE } from '#explain/cost/commonAdvice';
 import { LEASES } from '#diagnosis/questions/model';
-import { isHalfOrMore, isMost } from '#diagnosis/questions/rows';
+import { isHalfOrMore, isMost } from '#diagnosis/questions/traffic/rows';
 import { FEW_REQUESTS } from '#diagnosis/questions/tuning';
 import { requestedResourceOf } from '#explain/ways/parseRequest';
 import { hasSelector, isEvents, readsCollection } from '../count/requestShape';

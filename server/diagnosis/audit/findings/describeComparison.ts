@@ -2,8 +2,8 @@
 import { maskNamedSecrets, maskSecrets } from '#common/secrets/maskSecrets';
 import type { AuditContrast } from '#protocol/reports/audit';
 import { trafficOf } from '#diagnosis/questions/causes';
-import type { Contrast } from '#diagnosis/questions/contrast';
-import { contrastText, type TraitNamer } from '#diagnosis/questions/describeContrast';
+import type { Contrast } from '#diagnosis/questions/symptoms/contrast';
+import { contrastText, type TraitNamer } from '#diagnosis/questions/wording/describeContrast';
 import { PUBLIC_GROUPS, PUBLIC_USERS, PUBLIC_VERBS } from '../publicNames';
 import { betweenText, clockFor } from './words';
 import type { CauseContext } from './findingContext';

@@ -2,12 +2,21 @@
 import { sum } from '#common/collections/sum';
 import { shareText } from '#common/text/figures';
 import { counted, thousands } from '#common/text/numbers';
-import { compareRate, extraCount, workOf, type RateChange } from '#diagnosis/questions/changes';
-import type { ControllerWork } from '#diagnosis/questions/creditControllers';
-import { groupsOf } from '#diagnosis/questions/groups';
+import {
+  compareRate,
+  extraCount,
+  workOf,
+  type RateChange,
+} from '#diagnosis/questions/demand/changes';
+import type { ControllerWork } from '#diagnosis/questions/demand/creditControllers';
+import { groupsOf } from '#diagnosis/questions/traffic/groups';
 import type { CountedRow, Traffic } from '#diagnosis/questions/model';
-import { countOf, isMostOf, rowsOf } from '#diagnosis/questions/rows';
-import { hasRisen, workOfControllers, type SenderDemand } from '#diagnosis/questions/senderDemand';
+import { countOf, isMostOf, rowsOf } from '#diagnosis/questions/traffic/rows';
+import {
+  hasRisen,
+  workOfControllers,
+  type SenderDemand,
+} from '#diagnosis/questions/demand/senderDemand';
 import { FEW_REQUESTS } from '#diagnosis/questions/tuning';
 import { isDryRun } from '../count/requestShape';
 import { briefName, briefObjectsText, howOftenText, verbText } from './cardWords';

@@ -1,7 +1,7 @@
 /** The words for the FlowSchema and the priority level of requests that get 429. */
-import { flowDuring } from '#diagnosis/questions/links';
+import { flowDuring } from '#diagnosis/questions/demand/links';
 import type { FlowMismatch } from '#diagnosis/questions/model';
-import type { Symptom } from '#diagnosis/questions/symptoms';
+import type { Symptom } from '#diagnosis/questions/symptoms/symptoms';
 import type { FindingContext } from './findingContext';
 
 export interface DescribedFlow {

@@ -1,13 +1,13 @@
 /** What a culprit's card says about the other programs that suffered. */
 import { counted, thousands } from '#common/text/numbers';
 import type { ClientCause } from '#diagnosis/questions/causes';
-import { outcomeText } from '#diagnosis/questions/describeCause';
-import { groupsOf } from '#diagnosis/questions/groups';
-import { flowDuring } from '#diagnosis/questions/links';
+import { outcomeText } from '#diagnosis/questions/wording/describeCause';
+import { groupsOf } from '#diagnosis/questions/traffic/groups';
+import { flowDuring } from '#diagnosis/questions/demand/links';
 import type { Period, Traffic } from '#diagnosis/questions/model';
-import { datesOf } from '#diagnosis/questions/periods';
-import { countOf, meanMs, rowsOf } from '#diagnosis/questions/rows';
-import type { Affected, Symptom } from '#diagnosis/questions/symptoms';
+import { datesOf } from '#diagnosis/questions/traffic/periods';
+import { countOf, meanMs, rowsOf } from '#diagnosis/questions/traffic/rows';
+import type { Affected, Symptom } from '#diagnosis/questions/symptoms/symptoms';
 import { TIME_SLACK_MS } from '#diagnosis/questions/tuning';
 import { episodeClock } from './cardWords';
 import type { FindingContext } from './findingContext';

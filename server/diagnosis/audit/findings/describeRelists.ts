@@ -1,12 +1,12 @@
 /** The words for the lists that a client repeats while its watches are refused. */
 import { sum } from '#common/collections/sum';
 import { counted, roughBytes } from '#common/text/numbers';
-import { MAX_RESOURCES } from '#diagnosis/questions/describeCause';
-import { kindsText, listText } from '#diagnosis/questions/kindsText';
+import { MAX_RESOURCES } from '#diagnosis/questions/wording/describeCause';
+import { kindsText, listText } from '#diagnosis/questions/wording/kindsText';
 import type { Relists } from '#diagnosis/questions/model';
-import { informerOfWatches, relistsOf } from '#diagnosis/questions/relists';
-import { countOf } from '#diagnosis/questions/rows';
-import type { Symptom } from '#diagnosis/questions/symptoms';
+import { informerOfWatches, relistsOf } from '#diagnosis/questions/demand/relists';
+import { countOf } from '#diagnosis/questions/traffic/rows';
+import type { Symptom } from '#diagnosis/questions/symptoms/symptoms';
 import { advice, ALLOW_WATCH } from './advise';
 import type { FindingContext } from './findingContext';
 import type { DescribedProgram } from './programFinding';

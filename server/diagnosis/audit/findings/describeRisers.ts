@@ -1,6 +1,6 @@
 /** The words for several programs that rose in the same seconds. */
 import { MAX_FIGURES } from '#protocol/wording/cardText';
-import type { Risers } from '#diagnosis/questions/senderDemand';
+import type { Risers } from '#diagnosis/questions/demand/senderDemand';
 import { advice } from './advise';
 import { briefName } from './cardWords';
 import { demandText } from './describeDemand';

@@ -2,13 +2,13 @@
 import { shareText } from '#common/text/figures';
 import { counted } from '#common/text/numbers';
 import type { AuditFinding } from '#protocol/reports/audit';
-import { secondsOf, type ConfigurationWrite } from '#diagnosis/questions/changes';
+import { secondsOf, type ConfigurationWrite } from '#diagnosis/questions/demand/changes';
 import type { RecurringCause } from '#diagnosis/questions/diagnose';
-import type { Episode } from '#diagnosis/questions/episodes';
-import { kindText } from '#diagnosis/questions/kindsText';
+import type { Episode } from '#diagnosis/questions/traffic/episodes';
+import { kindText } from '#diagnosis/questions/wording/kindsText';
 import type { Period } from '#diagnosis/questions/model';
-import { bucketStart, lengthOf, rowsWithin } from '#diagnosis/questions/periods';
-import { countOf } from '#diagnosis/questions/rows';
+import { bucketStart, lengthOf, rowsWithin } from '#diagnosis/questions/traffic/periods';
+import { countOf } from '#diagnosis/questions/traffic/rows';
 import { MIN_EPISODE_MS } from '#diagnosis/questions/tuning';
 import { episodeText, sinceText } from './cardWords';
 import type { CauseContext, FindingContext } from './findingContext';

@@ -1,7 +1,7 @@
 /** Finds where a finding's own requests came from. Several workloads may share an account and a user agent. */
-import { totalsOf } from '#diagnosis/questions/groups';
-import { rowsOf } from '#diagnosis/questions/rows';
-import type { Affected } from '#diagnosis/questions/symptoms';
+import { totalsOf } from '#diagnosis/questions/traffic/groups';
+import { rowsOf } from '#diagnosis/questions/traffic/rows';
+import type { Affected } from '#diagnosis/questions/symptoms/symptoms';
 import { NEARLY_ALL } from '#diagnosis/questions/tuning';
 import { workloadOfPod } from '../count/subjects';
 import type { CauseContext } from './findingContext';

@@ -1,5 +1,5 @@
 /** The data from which a finding's texts are built. */
-import type { Contrast } from '#diagnosis/questions/contrast';
+import type { Contrast } from '#diagnosis/questions/symptoms/contrast';
 import type { Diagnosis, RecurringCause } from '#diagnosis/questions/diagnose';
 import type { InputSpan, Traffic } from '#diagnosis/questions/model';
 import type { Anonymizer } from '../anonymize';

@@ -1,6 +1,6 @@
 /** Distinguishes the first lists of an informer from the lists of a poller. */
 import { sum } from '#common/collections/sum';
-import { isHalfOrMore } from '#diagnosis/questions/rows';
+import { isHalfOrMore } from '#diagnosis/questions/traffic/rows';
 import type { PricedRow } from '../rank/priceRows';
 
 /** The program that sends a row's requests. */

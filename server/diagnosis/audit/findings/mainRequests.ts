@@ -1,11 +1,11 @@
 /** Finds the requests that a sender's finding is about, and the object that most of them are for. */
 import { sum } from '#common/collections/sum';
-import { extraWork, workOf, type RateChange } from '#diagnosis/questions/changes';
-import { totalsOf, type Total } from '#diagnosis/questions/groups';
+import { extraWork, workOf, type RateChange } from '#diagnosis/questions/demand/changes';
+import { totalsOf, type Total } from '#diagnosis/questions/traffic/groups';
 import type { CountedRow } from '#diagnosis/questions/model';
-import { countOf, rowsOf, wasServed } from '#diagnosis/questions/rows';
-import type { SenderDemand } from '#diagnosis/questions/senderDemand';
-import type { Affected } from '#diagnosis/questions/symptoms';
+import { countOf, rowsOf, wasServed } from '#diagnosis/questions/traffic/rows';
+import type { SenderDemand } from '#diagnosis/questions/demand/senderDemand';
+import type { Affected } from '#diagnosis/questions/symptoms/symptoms';
 import { shapeKey, withAnyValues } from '../count/requestShape';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import type { FindingContext } from './findingContext';

@@ -1,5 +1,5 @@
 /** The single requests of a log. They pass the report's tally, so they add up to its counts. */
-import { isSlow } from '#diagnosis/questions/symptoms';
+import { isSlow } from '#diagnosis/questions/symptoms/symptoms';
 import { detailedTitle } from '#diagnosis/reasons/findReason';
 import { Anonymizer } from '../anonymize';
 import { findWindow } from '../auditLogs';

@@ -1,9 +1,9 @@
 /** Finds the minutes whose totals are far above those around them. */
 import { sum } from '#common/collections/sum';
-import { findRises, splitAtPauses } from '#diagnosis/questions/episodes';
+import { findRises, splitAtPauses } from '#diagnosis/questions/traffic/episodes';
 import type { CountedRow, Period } from '#diagnosis/questions/model';
-import { datesOf, quantile, rowsWithin, widened } from '#diagnosis/questions/periods';
-import { countOf } from '#diagnosis/questions/rows';
+import { datesOf, quantile, rowsWithin, widened } from '#diagnosis/questions/traffic/periods';
+import { countOf } from '#diagnosis/questions/traffic/rows';
 import { AFFECTED, CALM_BEFORE_MS, CALM_QUANTILE, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import type { TotalsMeasure, TotalsRow } from '../log/forms/totalsRow';
 import { MEASURE_COLUMNS } from '../query/totals';

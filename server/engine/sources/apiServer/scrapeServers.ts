@@ -2,9 +2,9 @@
 import type { Clock } from '#common/time/clock';
 import { counted } from '#common/text/numbers';
 import type { ClusterScrapes, Scrape } from '#engine/scrape/model';
-import { countRunningServers, resourceLoads } from '#engine/scrape/resourceLoads';
-import { isSick, type LiveScrapes, type ServerHealth } from '#engine/scrape/serverHealth';
-import type { Watching } from '#engine/scrape/serverReading';
+import { countRunningServers, resourceLoads } from '#engine/scrape/requests/resourceLoads';
+import { isSick, type LiveScrapes, type ServerHealth } from '#engine/scrape/live/serverHealth';
+import type { Watching } from '#engine/scrape/live/serverReading';
 import { ClusterError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { HealthMonitor, isServerFault, SPARE_CONNECTION } from './healthMonitor';

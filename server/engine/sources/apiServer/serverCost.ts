@@ -1,11 +1,11 @@
 /** Measures the cost of a resource's lists with the API server's own counters. */
 import { ScrapeError } from '#engine/scrape/errors';
 import { increases } from '#engine/scrape/increases';
-import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
+import type { CacheLists, EtcdLists } from '#engine/scrape/requests/listCounts';
 import type { Scrape } from '#engine/scrape/model';
-import { readScrape, type ReadScrape } from '#engine/scrape/readScrape';
-import { resourceLoads, type ResourceLoad } from '#engine/scrape/resourceLoads';
-import { nameResolver } from '#engine/scrape/resourceNames';
+import { readScrape, type ReadScrape } from '#engine/scrape/read/readScrape';
+import { resourceLoads, type ResourceLoad } from '#engine/scrape/requests/resourceLoads';
+import { nameResolver } from '#engine/scrape/names/resourceNames';
 import type { ListTarget } from '#engine/lists/targets/target';
 import type { ServerCounts } from '#protocol/costs/served';
 import { ClusterError, isForbidden } from './client/errors';

@@ -1,7 +1,7 @@
 /** Whether an API server reads etcd with RangeStream, from its metrics. */
 import type { Scrape, ServerScrape } from '#engine/scrape/model';
 import type { RangeStreamAnswer } from '#protocol/connections/status';
-import type { MetricRole } from '#engine/scrape/metricRole';
+import type { MetricRole } from '#engine/scrape/names/metricRole';
 
 export interface ServerStreaming {
   readonly rangeStream: RangeStreamAnswer;

@@ -2,10 +2,10 @@
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { promisify } from 'node:util';
 import type { WatchCreateRequest } from '#engine/etcd/rpc/messages';
-import type { CallRecord, OnCall } from './calls';
-import { MvccStore } from './mvcc';
-import { addServices, grpcOverheadBytes } from './services';
-import type { DemoWatchStream } from './watchStream';
+import type { CallRecord, OnCall } from './grpc/calls';
+import { MvccStore } from './store/mvcc';
+import { addServices, grpcOverheadBytes } from './grpc/services';
+import type { DemoWatchStream } from './grpc/watchStream';
 
 export interface DemoEtcdOptions {
   /** 0, the default, picks a free port. */

@@ -2,7 +2,7 @@
 import '#common/process/quiet';
 import { startDemoEtcd } from './demoEtcd';
 import { replaceWatchedPods } from './replacePods';
-import { defaultPods, seedCluster } from './seed';
+import { defaultPods, seedCluster } from './seed/seed';
 
 function send(message: object): void {
   process.send?.(message);

@@ -4,8 +4,8 @@ import { prefixEnd, utf8 } from '#common/cluster/bytes';
 import type { WireKeyValue } from '#engine/etcd/rpc/messages';
 import { openEnvelope } from '#engine/kube/decode/envelope';
 import type { DemoEtcd } from './demoEtcd';
-import { inRange, rangeEndOf, type MvccStore } from './mvcc';
-import { SeedFields } from './seedWriter';
+import { inRange, rangeEndOf, type MvccStore } from './store/mvcc';
+import { SeedFields } from './seed/seedWriter';
 
 const STEP_MS = 1000;
 const PODS = utf8('/registry/pods/');

@@ -5,8 +5,8 @@
  * they show that the first two share a priority level.
  */
 import { Readable } from 'node:stream';
-import { newest, planCluster } from './seedPlan';
-import { Random } from './seedRandom';
+import { newest, planCluster } from './seed/seedPlan';
+import { Random } from './seed/seedRandom';
 
 const MINUTES = 30;
 const START_MS = (newest - MINUTES * 60) * 1000;

@@ -1,5 +1,5 @@
 /** Describes an API server from its metrics. */
-import { TRANSFORMATIONS } from '#engine/scrape/families';
+import { TRANSFORMATIONS } from '#engine/scrape/names/families';
 import { samplesNamed, type Scrape } from '#engine/scrape/model';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { rangeStreamFrom } from '../apiServer/serverStreaming';

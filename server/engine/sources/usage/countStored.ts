@@ -3,7 +3,7 @@ import { prefixEnd, utf8 } from '#common/cluster/bytes';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { readIfPossible, type EncryptedStorage } from '#engine/kube/encryption/encryption';
 import { customResource, findResource } from '#engine/kube/resources/resources';
-import type { StoredObjects } from '#engine/scrape/storedCounts';
+import type { StoredObjects } from '#engine/scrape/storage/storedCounts';
 import type { SampleShape } from '#engine/samples/sampleRange';
 import { sampleSize } from './sampleSize';
 

@@ -1,7 +1,7 @@
 /** The data for a run's cost plan that its JSON record cannot hold. Each list of the run adds to it. */
 import { PageEnds } from '#engine/lists/pageEnds';
 import type { PreparedList } from '#engine/lists/prepare';
-import type { ServedList } from '#explain/answer/planOfRun';
+import type { ServedList } from '#explain/answer/plan/planOfRun';
 import type { WorkedOut } from '#protocol/costs/served';
 import type { RunRecord } from '#protocol/model';
 

@@ -14,7 +14,7 @@ import type { IndexedPath } from '#selectors/language/across/checkAcross';
 import { fileNamespaces } from '#selectors/language/across/fileNamespaces';
 import { offeredLabels, type OfferedLabel } from '#selectors/language/across/offeredLabels';
 import { indexByName } from '#selectors/language/knownResources';
-import { customFieldsOf } from '#selectors/language/query/resolveResource';
+import { customFieldsOf } from '#selectors/language/query/checks/resolveResource';
 import { isReleaseLabel } from '#selectors/language/manifest/checks/checkVersionLabels';
 import type { ManifestCompletionContext } from '#selectors/language/manifest/editing/completion';
 import { isDeprecatedLabel } from '#selectors/language/manifest/checks/deprecatedLabels';

@@ -5,14 +5,14 @@ import { explainRequestOfQuery, type ExplainRequest } from '#explain/ways/explai
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { withoutWebTokens } from '#common/secrets/webTokens';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
-import { findBasis } from '#explain/answer/basis';
-import { indexedKeys, type Indexed } from '#explain/answer/estimateSample';
+import { findBasis } from '#explain/answer/measure/basis';
+import { indexedKeys, type Indexed } from '#explain/answer/estimate/estimateSample';
 import { explain } from '#explain/answer/explain';
 import { likelyPath, type Explanation } from '#explain/ways/model';
 import { whyNotServed } from '#explain/answer/notAList';
 import { refusedQuery } from '#explain/answer/refusedQuery';
 import { mostLikelyText } from '#explain/answer/explanationText';
-import { summarize } from '#explain/answer/summary';
+import { summarize } from '#explain/answer/summary/summary';
 import { isAboutOpenCluster, type StoredLabels } from '#selectors/language/stored/storedLabels';
 import type { Query, QueryRequest } from '#selectors/language/query/model';
 import { activeFilters } from '#engine/lists/request';

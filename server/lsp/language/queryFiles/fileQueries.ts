@@ -2,7 +2,7 @@
 import type { TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Query } from '#selectors/language/query/model';
-import { requestHeading } from '#selectors/language/query/requestHeading';
+import { requestHeading } from '#selectors/language/query/blocks/requestHeading';
 import type { FileQueries, FileQuery } from '#protocol/queries/queryFiles';
 import { queryText } from '#protocol/wording/queryText';
 import { fileRequestOf } from '../../queries/fileRequest';

@@ -20,7 +20,7 @@ import { multilineTemplates, normalizeLineBreaks } from '../yaml/templates';
 import { analyzeYamlDocument, type YamlDocumentAnalysis } from './analyzeDocument';
 import { narrowestAt } from './fields/selectorInfo';
 import type { KnownCustomResource } from '../query/options';
-import { customFieldsOf } from '../query/resolveResource';
+import { customFieldsOf } from '../query/checks/resolveResource';
 import { codeActionsInDocument } from './editing/codeActions';
 import { completionContextInDocument } from './editing/completion';
 import { customDefinitions } from './fields/customDefinitions';

@@ -5,16 +5,16 @@ import type { Span } from '#engine/kube/selectors/index';
 import { type Edit, contains } from '#common/sourceText/span';
 import type { CompletionContext } from '../model';
 import { isLineBreak, skipBlanks, trimSpanEnd } from '#common/sourceText/lines';
-import { readBlocks, type Block } from './blocks';
-import { type ParsedQuery, CheckedQueryFile } from './checkQueries';
+import { readBlocks, type Block } from './blocks/blocks';
+import { type ParsedQuery, CheckedQueryFile } from './checks/checkQueries';
 import { START_CHOICES } from './choices';
-import { completionContext } from './completion';
-import { formatQueries } from './format';
+import { completionContext } from './editor/completion';
+import { formatQueries } from './editor/format';
 import type { SemanticToken, Query, QueryDocument, QuerySymbol } from './model';
 import { MAX_FILE_LENGTH, MAX_BLOCKS, type QueryFileOptions } from './options';
-import { parseBlocks, type ParsedBlock } from './parseBlocks';
-import { requestHeading } from './requestHeading';
-import { commentTokens, sortTokens } from './semanticTokens';
+import { parseBlocks, type ParsedBlock } from './blocks/parseBlocks';
+import { requestHeading } from './blocks/requestHeading';
+import { commentTokens, sortTokens } from './editor/semanticTokens';
 
 export class QueryFile extends CheckedQueryFile implements QueryDocument {
   private readonly blocks: readonly ParsedBlock[] = [];

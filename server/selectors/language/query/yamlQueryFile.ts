@@ -6,14 +6,14 @@ import { yamlTokens } from '#engine/kube/decode/yamlDepth';
 import type { Span } from '#engine/kube/selectors/index';
 import type { Edit } from '#common/sourceText/span';
 import type { CompletionContext } from '../model';
-import { type ParsedQuery, CheckedQueryFile } from './checkQueries';
+import { type ParsedQuery, CheckedQueryFile } from './checks/checkQueries';
 import { documentSpan } from '#common/sourceText/mappedText';
 import { trimSpanEnd } from '#common/sourceText/lines';
-import { sortTokens } from './semanticTokens';
+import { sortTokens } from './editor/semanticTokens';
 import type { SemanticToken, QueryDocument, QuerySymbol } from './model';
 import { MAX_YAML_LENGTH, MAX_BLOCKS } from './options';
-import { completionContext, type CursorContext } from './completion';
-import { parseYamlQuery, type ParsedYamlDocument, wordOnEmptyLine } from './yamlQuery';
+import { completionContext, type CursorContext } from './editor/completion';
+import { parseYamlQuery, type ParsedYamlDocument, wordOnEmptyLine } from './forms/yamlQuery';
 
 const EMPTY_CONTEXT: CursorContext = {
   target: { resource: undefined, namespace: undefined },

@@ -3,7 +3,7 @@ import { firstIndex } from '#common/collections/firstIndex';
 import { literalWord, type ShellWord } from '#common/shell/words';
 import { unmappedText } from '#common/sourceText/mappedText';
 import { contains, type Span } from '#common/sourceText/span';
-import { isSwitch } from '../query/scriptLines';
+import { isSwitch } from '../query/blocks/scriptLines';
 import { parseScript, type StandIn } from '../shell/script';
 import { withCalls, type PlacedCommand } from './scriptFunctions';
 import type { ScriptShell } from './scriptShell';

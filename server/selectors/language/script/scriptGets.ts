@@ -2,7 +2,7 @@
 import type { ShellWord } from '#common/shell/words';
 import { LineIndex } from '#common/sourceText/lines';
 import { contains, type Span } from '#common/sourceText/span';
-import { isSwitch } from '../query/scriptLines';
+import { isSwitch } from '../query/blocks/scriptLines';
 import { parseFlags, type FlagUse, type ParsedFlags } from '../shell/flags';
 import { EVENTS_FLAGS, flagsOfVerb, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
 import { kubectlIndex, placeholderTest } from '../shell/kubectlSelectors';

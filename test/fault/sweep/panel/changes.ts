@@ -1,6 +1,6 @@
 /** A user of the panel on an etcd that changes: Pods come, go and grow, and old revisions expire. */
 import { expect } from 'vitest';
-import type { MvccStore } from '#engine/sources/demo/mvcc';
+import type { MvccStore } from '#engine/sources/demo/store/mvcc';
 import type { ListQuery, ListRow } from '#protocol/model';
 import { MAX_LIGHT_BYTES } from '#protocol/queries/unlimited';
 import { object } from '#test/objects/kubeObjects';

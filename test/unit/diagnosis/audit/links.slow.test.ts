@@ -7,7 +7,7 @@ import { fromAuditEvent } from '#diagnosis/audit/log/forms/auditEvent';
 import { DISK_SYNC } from '#diagnosis/audit/log/forms/etcdLines';
 import { fromEventLine } from '#diagnosis/audit/log/forms/eventLine';
 import { findingOf } from '#diagnosis/audit/layOutAudit';
-import { realChangesText } from '#diagnosis/questions/realChangesText';
+import { realChangesText } from '#diagnosis/questions/wording/realChangesText';
 import { runCommand } from '#test/processes/inProcess';
 import {
   atRest,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
-import { reportJson, type MetricsDocument } from '#diagnosis/metrics/reportJson';
-import { rankingOf } from '#diagnosis/metrics/resourceTable';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
+import { reportJson, type MetricsDocument } from '#diagnosis/metrics/output/reportJson';
+import { rankingOf } from '#diagnosis/metrics/output/resourceTable';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { busyLoads, scrapeText } from '#test/reports/sampleScrape';
 import { expectShortCards } from '../shortCards';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { RequestCounter, type RequestSample } from '#engine/scrape/requestsInFlight';
+import { RequestCounter, type RequestSample } from '#engine/scrape/live/requestsInFlight';
 import { metricsReport } from '#diagnosis/metrics/report';
-import { reportJson } from '#diagnosis/metrics/reportJson';
+import { reportJson } from '#diagnosis/metrics/output/reportJson';
 import { requestDump, type DumpedRequest } from '#test/apiServer/requestDump';
 import {
   buckets,

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { sum } from '#common/collections/sum';
-import { resourceLoads } from '#engine/scrape/resourceLoads';
-import { listWork } from '#diagnosis/metrics/listWork';
+import { resourceLoads } from '#engine/scrape/requests/resourceLoads';
+import { listWork } from '#diagnosis/metrics/lists/listWork';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { recordedScrape, type ScrapeName } from '../../../drill/recording';
 import { read } from '../../engine/scrape/texts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
-import { serverUsage } from '#engine/scrape/serverUsage';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { STORAGE_ROLES } from '#engine/scrape/names/storageRoles';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
+import { serverUsage } from '#engine/scrape/storage/serverUsage';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { serverReport } from '#diagnosis/usage/serverReport';
 import { judgeServer } from '#diagnosis/usage/serverVerdict';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Dialect } from '#engine/scrape/families';
-import { reportJson } from '#diagnosis/metrics/reportJson';
+import type { Dialect } from '#engine/scrape/names/families';
+import { reportJson } from '#diagnosis/metrics/output/reportJson';
 import type { Scrape } from '#engine/scrape/model';
 import { metricsReport, type MetricsReportOptions } from '#diagnosis/metrics/report';
 import { SORTS } from '#diagnosis/metrics/sorts';
 import { printReport } from '#protocol/reportLayout/printReport';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
 import { DEPLOYMENTS, PODS, read, textOf, type Resource } from '../../engine/scrape/texts';
 
 const OPTIONS: MetricsReportOptions = {

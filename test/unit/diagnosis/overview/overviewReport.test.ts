@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { shareText } from '#common/text/figures';
-import { DUMP_PATH, type RequestSample } from '#engine/scrape/requestsInFlight';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
-import type { ServerHealth } from '#engine/scrape/serverHealth';
-import type { ServerReading } from '#engine/scrape/serverReading';
-import { serverUsage } from '#engine/scrape/serverUsage';
-import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
+import { DUMP_PATH, type RequestSample } from '#engine/scrape/live/requestsInFlight';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
+import type { ServerHealth } from '#engine/scrape/live/serverHealth';
+import type { ServerReading } from '#engine/scrape/live/serverReading';
+import { serverUsage } from '#engine/scrape/storage/serverUsage';
+import { STORAGE_ROLES } from '#engine/scrape/names/storageRoles';
 import type { EtcdUsage } from '#protocol/reports/etcdUsage';
 import type { Overview } from '#protocol/reports/overview';
 import { anonymizeReading } from '#diagnosis/overview/anonymizeReading';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MAX_TITLE_WORDS } from '#protocol/wording/cardText';
-import { describeStatedCause } from '#diagnosis/questions/describeCause';
+import { describeStatedCause } from '#diagnosis/questions/wording/describeCause';
 import { ANSWERED } from '#diagnosis/reasons/details';
 import { REASONS } from '#diagnosis/reasons/reasons';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { countedReasons } from '#diagnosis/metrics/countedReasons';
+import { countedReasons } from '#diagnosis/metrics/counters/countedReasons';
 import {
   reasonOfAnnotation,
   reasonOfAnswer,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { asSentence } from '#common/text/sentences';
-import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { ServerUsage } from '#engine/scrape/storage/serverUsage';
 import { MIXED_REVISIONS, type EtcdUsage } from '#protocol/reports/etcdUsage';
 import { judgeEtcd, type EtcdVerdict } from '#diagnosis/usage/etcdVerdict';
 import { judgeMembers } from '#diagnosis/usage/memberVerdict';

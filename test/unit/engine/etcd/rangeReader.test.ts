@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { codecOf } from '#engine/etcd/rpc/codec';
 import { keyValue, rangeResponse } from '#engine/etcd/rpc/codecs';
 import { KeyValueSchema } from '#engine/etcd/rpc/generated/kv_pb';

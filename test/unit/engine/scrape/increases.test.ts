@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { metricsReport } from '#diagnosis/metrics/report';
 import type { Scrape } from '#engine/scrape/model';
 import { printReport } from '#protocol/reportLayout/printReport';
-import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { describeMetrics } from '#diagnosis/metrics/output/describeMetrics';
 import { DEPLOYMENTS, PODS, read, textOf } from './texts';
 
 const STARTED = 1_700_000_000;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readScrape } from '#engine/scrape/readScrape';
+import { readScrape } from '#engine/scrape/read/readScrape';
 import { systemClock } from '#common/time/clock';
 import { bySize } from '#test/testSize';
 import { DEPLOYMENTS, PODS, textOf } from './texts';

@@ -1,7 +1,7 @@
 /** Builds scrapes in each label format that API servers use. */
-import type { Dialect } from '#engine/scrape/families';
+import type { Dialect } from '#engine/scrape/names/families';
 import type { Scrape } from '#engine/scrape/model';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
 
 export interface Resource {
   readonly group: string;

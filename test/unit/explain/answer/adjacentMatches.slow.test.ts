@@ -1,7 +1,7 @@
 /** Compares measured ranges with the cost of random layouts of workloads, whose Pods are adjacent. */
 import { expect, it } from 'vitest';
 import { seededRandom } from '#common/collections/seededRandom';
-import { indexedKeys, measuredKeys } from '#explain/answer/estimateSample';
+import { indexedKeys, measuredKeys } from '#explain/answer/estimate/estimateSample';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { doubling } from '#explain/cost/estimatePages';
 import { pagesReading, toEndReading } from '#explain/cost/readings';

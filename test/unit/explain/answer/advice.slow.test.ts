@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
 import { explain } from '#explain/answer/explain';
-import { summarize, type Summary } from '#explain/answer/summary';
-import { summaryLines } from '#explain/answer/summaryText';
+import { summarize, type Summary } from '#explain/answer/summary/summary';
+import { summaryLines } from '#explain/answer/summary/summaryText';
 import { cheaperWays } from '#explain/cost/cheaperWays';
 import type { KnownObjects } from '#explain/cost/model';
 import type { ExplainRequest } from '#explain/ways/explainRequest';

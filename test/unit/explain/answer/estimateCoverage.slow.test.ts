@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { pagesReading } from '#explain/cost/readings';
 import { doubling, simulatePages } from '#explain/cost/estimatePages';
 import { at } from '#explain/cost/estimatePlacement';
-import { measuredKeys } from '#explain/answer/estimateSample';
+import { measuredKeys } from '#explain/answer/estimate/estimateSample';
 import { bySize } from '#test/testSize';
 
 const KEYS = 20_000;

@@ -1,8 +1,8 @@
 /** No mean of a whole resource stands for a namespace, one object, or a selector's matches. */
 import { expect, it } from 'vitest';
 import { requestOf } from '#diagnosis/audit/count/requestShape';
-import { findBasis } from '#explain/answer/basis';
-import { measuredKeys } from '#explain/answer/estimateSample';
+import { findBasis } from '#explain/answer/measure/basis';
+import { measuredKeys } from '#explain/answer/estimate/estimateSample';
 import { estimateCost } from '#explain/cost/estimateCost';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { gatherFacts } from '#explain/facts/gatherFacts';

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
-import { findBasis } from '#explain/answer/basis';
-import { estimateOf } from '#explain/answer/estimate';
-import { indexedKeys, measuredKeys } from '#explain/answer/estimateSample';
-import { estimateText } from '#explain/answer/estimateText';
+import { findBasis } from '#explain/answer/measure/basis';
+import { estimateOf } from '#explain/answer/estimate/estimate';
+import { indexedKeys, measuredKeys } from '#explain/answer/estimate/estimateSample';
+import { estimateText } from '#explain/answer/estimate/estimateText';
 import { explain } from '#explain/answer/explain';
-import { summarize } from '#explain/answer/summary';
-import { summaryLines } from '#explain/answer/summaryText';
+import { summarize } from '#explain/answer/summary/summary';
+import { summaryLines } from '#explain/answer/summary/summaryText';
 import { explainRequestOfQuery } from '#explain/ways/explainRequest';
 import { request } from '../../selectors/language/query/support';
 import { knownServer as facts } from './support';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { exactly } from '#common/text/estimatedFigure';
 import { explain } from '#explain/answer/explain';
-import { summarize } from '#explain/answer/summary';
+import { summarize } from '#explain/answer/summary/summary';
 import { asked, server } from '../cost/support';
 
 const FAILS = 'This request fails: one reply of etcd is about 4.3 GB, and gRPC allows 2 GiB. Your';

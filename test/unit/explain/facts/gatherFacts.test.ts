@@ -1,6 +1,6 @@
 /** Which input each fact comes from. */
 import { describe, expect, it } from 'vitest';
-import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { ScrapeReader } from '#engine/scrape/read/scrapeReader';
 import { auditLogEvidence, type Evidence } from '#explain/facts/evidence';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { originText } from '#explain/facts/origin';

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import type { ImportParams } from '#protocol/connections/connections';
 import { makeCertificates } from '#test/network/certificates';
 import { deadEndpoint } from '#test/network/ports';

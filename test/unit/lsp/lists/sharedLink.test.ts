@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { connectTo, query, useServer } from '#test/processes/lspClient';
 
 const server = useServer();

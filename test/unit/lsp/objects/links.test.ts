@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { LinkName } from '#protocol/messages/links';
 import type { ListQuery } from '#protocol/model';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 import { encodeEnvelope, encodeObjectMeta } from '#test/objects/encode';
 import { connectTo, list, rowsOf, useServer } from '#test/processes/lspClient';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
 import type { Diagnostic } from '#selectors/language/diagnostics';
 import { shownMessage } from '#selectors/language/firstSentence';
-import { repairToken } from '#selectors/language/query/repairToken';
+import { repairToken } from '#selectors/language/query/checks/repairToken';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { analyseYaml } from './manifest/support';
 import { open } from './query/support';

@@ -1,7 +1,7 @@
 /** What one input reveals about an API server and its etcd. Unknown properties are absent. */
 import { qualifiedName, type GroupResource } from '#common/cluster/groupResource';
 import type { Scrape } from '#engine/scrape/model';
-import type { StoredObjects } from '#engine/scrape/storedCounts';
+import type { StoredObjects } from '#engine/scrape/storage/storedCounts';
 import { capabilitiesOf } from './capabilities';
 import { KUBERNETES_VERSIONS, nearestVersion, type KubernetesVersion } from './version';
 

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { besideLine, familyLines, isFamilyLine } from '#client/reports/metrics/familyLines';
-import { ROLES } from '#engine/scrape/families';
+import { ROLES } from '#engine/scrape/names/families';
 import { explainLine } from '#diagnosis/metrics/explainLine';
 import { MAX_HOVER_LINES } from '#protocol/names';
-import { COUNTED_KEYS, MEMBER_METRICS } from '#engine/scrape/storageRoles';
+import { COUNTED_KEYS, MEMBER_METRICS } from '#engine/scrape/names/storageRoles';
 import { bySize } from '#test/testSize';
 
 const scrape = readFileSync(join(import.meta.dirname, '../../../../cli/scrapes/1.33.txt'), 'utf8');

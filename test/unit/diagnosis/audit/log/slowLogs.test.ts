@@ -5,7 +5,7 @@ import { openQueries } from '#selectors/language/openDocument';
 import type { AuditReport } from '#protocol/reports/audit';
 import { auditLogs } from '#diagnosis/audit/auditLogs';
 import { explain } from '#explain/answer/explain';
-import { summarize } from '#explain/answer/summary';
+import { summarize } from '#explain/answer/summary/summary';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOfQuery } from '#explain/ways/explainRequest';
 import { line, read } from './support';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { inPlaceOf } from '#engine/kube/decode/wireObject';
 import { decodeObject } from '#engine/kube/decode/object';
 import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';

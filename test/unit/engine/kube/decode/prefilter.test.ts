@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/cluster/bytes';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { attributesOf, decodeObject, readFields } from '#engine/kube/decode/object';
 import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
 import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';

@@ -1,7 +1,7 @@
 /** Compares the prefilter with the decoder, for every resource with its own selectable fields. */
 import { describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '#common/cluster/bytes';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { attributesOf, decodeObject, readFields } from '#engine/kube/decode/object';
 import { hasFastPath } from '#engine/kube/decode/plainEnvelope';
 import { prefilterFor } from '#engine/kube/decode/prefilterPlan';

@@ -10,7 +10,7 @@ import { markingScanner, scannerOf } from '#engine/kube/kinds/wireScan';
 import { checkedShape } from '#engine/kube/kinds/wireTable';
 import { storedPods } from '#test/objects/storedPods';
 import { openEnvelope } from '#engine/kube/decode/envelope';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { bySize } from '#test/testSize';
 import { messageField } from '#test/objects/wire';
 

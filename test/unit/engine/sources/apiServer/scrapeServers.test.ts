@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { systemClock as clock } from '#common/time/clock';
-import { readScrape } from '#engine/scrape/readScrape';
+import { readScrape } from '#engine/scrape/read/readScrape';
 import type { GetPath } from '#engine/sources/apiServer/client/kubectl';
 import { scrapeServers } from '#engine/sources/apiServer/scrapeServers';
 import { requestDump } from '#test/apiServer/requestDump';

@@ -1,7 +1,7 @@
 /** The reading of a live API server that is sick, and the report on it. Time is faked. */
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { readScrape } from '#engine/scrape/readScrape';
+import { readScrape } from '#engine/scrape/read/readScrape';
 import { metricsReport } from '#diagnosis/metrics/report';
 import { ClusterError, StatusError } from '#engine/sources/apiServer/client/errors';
 import type { GetPath } from '#engine/sources/apiServer/client/kubectl';

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { prefixEnd, utf8, utf8Lossy } from '#common/cluster/bytes';
 import type { WatchCreateRequest } from '#engine/etcd/rpc/messages';
-import { MvccStore } from '#engine/sources/demo/mvcc';
+import { MvccStore } from '#engine/sources/demo/store/mvcc';
 import { replaceWatchedPods } from '#engine/sources/demo/replacePods';
-import { seedCluster } from '#engine/sources/demo/seed';
+import { seedCluster } from '#engine/sources/demo/seed/seed';
 
 afterEach(() => {
   vi.useRealTimers();

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '#common/time/clock';
 import { utf8 } from '#common/cluster/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { Random } from '#engine/sources/demo/seedRandom';
+import { Random } from '#engine/sources/demo/seed/seedRandom';
 import { connect } from '#engine/etcd/connect';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { ReceiptBuilder } from '#engine/store/receipt/receipt';

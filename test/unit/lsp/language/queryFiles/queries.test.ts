@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed';
+import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed/seed';
 import type { ListQuery } from '#protocol/model';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import { QueryFile } from '#selectors/language/query/queryFile';

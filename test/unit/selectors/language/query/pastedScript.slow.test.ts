@@ -3,7 +3,7 @@ import { applyEdits } from '#common/sourceText/mappedText';
 import { levelOf } from '#selectors/language/diagnostics';
 import { openDocument } from '#selectors/language/openDocument';
 import { MAX_BLOCKS } from '#selectors/language/query/options';
-import { requestHeading } from '#selectors/language/query/requestHeading';
+import { requestHeading } from '#selectors/language/query/blocks/requestHeading';
 import { brief, faults, open, request } from './support';
 
 const NODES = 'kubectl get nodes';
