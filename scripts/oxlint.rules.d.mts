@@ -1,2 +1,2 @@
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>>;
-export const MAY_NOT_IMPORT: readonly (readonly string[])[];
+export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>>;

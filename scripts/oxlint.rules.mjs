@@ -48,13 +48,35 @@ export const MAY_IMPORT = {
   'server/common': [],
 };
 
-/** Within a layer, the first folder of a line may not import the others. */
-export const MAY_NOT_IMPORT = [
-  server('selectors/language/manifest selectors/language/across'),
-  server('explain/cost explain/answer'),
-  server('explain/ways explain/cost explain/answer'),
-  server('explain/facts explain/ways explain/cost explain/answer'),
-];
+/** The order of the folders in a part, in rows. A folder may import only those of earlier rows. */
+export const FOLDER_ORDER = {
+  client: [
+    'common',
+    'lsp settings results',
+    'connections language hover',
+    'status',
+    'objects panel terminal',
+    'reports',
+    'queries',
+    'explorer',
+    'commands',
+    'assistant',
+  ],
+  'server/lsp': [
+    'editor',
+    'connections',
+    'requests',
+    'queries resources watchCaches',
+    'labelIndexes tokens objects',
+    'language',
+    'queryBar',
+    'lists',
+    'explain reports ports',
+    'connecting',
+  ],
+  'server/selectors/language': ['manifest', 'across'],
+  'server/explain': ['facts', 'ways', 'cost', 'answer'],
+};
 
 /** Everybody may import it, so it imports nothing of ours or of Node.js. */
 const TEXT = 'server/common/text';
@@ -102,13 +124,23 @@ function layerError(path, target) {
   const layer = layerOf(path);
   const allowed = layer === TEXT ? [] : MAY_IMPORT[layer];
   if (!allowed) return `No rule says what ${layer} may import: add it to scripts/oxlint.rules.mjs.`;
-  const [from, ...above] = MAY_NOT_IMPORT.find(([folder]) => isIn(path, folder)) ?? [];
-  const forbidden = above.find((folder) => isIn(target, folder));
-  if (forbidden) return `${from} may not import ${forbidden}.`;
   if (isIn(target, LAUNCH) && !isIn(path, LAUNCH)) return `${layer} may not import ${LAUNCH}.`;
   const common = IN_BROWSER.includes(layer) ? TEXT : 'server/common';
   if ([layer, common, ...allowed].some((folder) => isIn(target, folder))) return undefined;
   return `${layer} may not import ${target}.`;
+}
+
+const ORDERED_FOLDERS = Object.entries(FOLDER_ORDER).flatMap(([part, rows]) =>
+  rows.flatMap((names, row) =>
+    names.split(' ').map((name) => ({ part, row, folder: `${part}/${name}` })),
+  ),
+);
+
+function orderError(path, target) {
+  const from = ORDERED_FOLDERS.find(({ folder }) => isIn(path, folder));
+  const to = ORDERED_FOLDERS.find(({ folder }) => isIn(target, folder));
+  if (!from || !to || from === to || from.part !== to.part) return undefined;
+  return to.row < from.row ? undefined : `${from.folder} may not import ${to.folder}.`;
 }
 
 function spellingError(path, target, specifier) {
@@ -122,7 +154,9 @@ function importError(path, specifier) {
   if (specifier.startsWith('#test/')) return `Only tests may import ${specifier}.`;
   const target = targetOf(path, specifier);
   if (target === undefined) return packageError(path, specifier);
-  return layerError(path, target) ?? spellingError(path, target, specifier);
+  return (
+    layerError(path, target) ?? orderError(path, target) ?? spellingError(path, target, specifier)
+  );
 }
 
 const pathOf = (file) => relative(root, file).replaceAll('\\', '/');

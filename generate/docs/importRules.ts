@@ -1,4 +1,4 @@
-import { MAY_IMPORT, MAY_NOT_IMPORT } from '../../scripts/oxlint.rules.mjs';
+import { FOLDER_ORDER, MAY_IMPORT } from '../../scripts/oxlint.rules.mjs';
 
 /** Which folder may import which, as a list. Folders with the same rights share a line. */
 export function importRules(): string {
@@ -9,9 +9,13 @@ export function importRules(): string {
   }
   return [
     ...[...sharing].map(([text, folders]) => `- ${folders.join(', ')}: ${text}`),
-    ...MAY_NOT_IMPORT.map(
-      ([from = '', ...others]) => `- ${shown(from)} may not import ${others.map(shown).join(', ')}`,
-    ),
+    '',
+    'Some parts also order their own folders. Among those, imports follow the arrows:',
+    '',
+    ...Object.entries(FOLDER_ORDER).map(([part, rows]) => {
+      const folders = rows.map((row) => row.split(' ').map(shown).join(', '));
+      return `- In ${shown(part)}: ${folders.join(' ← ')}`;
+    }),
   ].join('\n');
 }
 

@@ -39,6 +39,10 @@ const REJECTED: Source[] = [
   ['server/explain/cost/a.ts', "import type { x } from '#explain/answer/x';"],
   ['server/explain/ways/a.ts', "import { x } from '#explain/cost/x';"],
   ['server/explain/ways/a.ts', "import { x } from '#explain/answer/x';"],
+  ['server/lsp/editor/a.ts', "import type { x } from '../connections/x';"],
+  ['server/lsp/lists/sub/a.ts', "const x = await import('../../ports/x');"],
+  ['server/lsp/queries/a.ts', "import { x } from '../resources/x';"],
+  ['client/panel/a.ts', "import { x } from '../reports/usage/x';"],
   ['server/explain/facts/a.ts', "import { x } from '#explain/ways/x';"],
   ['server/explain/facts/a.ts', "import { x } from '#explain/cost/x';"],
   ['server/explain/facts/a.ts', "import { x } from '#explain/answer/x';"],
@@ -92,6 +96,7 @@ const ALLOWED: Source[] = [
   ],
   ['server/diagnosis/a.ts', "import '#engine/store/x'; import '#explain/x';"],
   ['server/selectors/language/across/a.ts', "import '../manifest/x';"],
+  ['server/lsp/lists/a.ts', "import '../editor/x'; import './b'; import '#explain/answer/x';"],
   ['server/engine/sources/demo/a.ts', "import '#engine/etcd/rpc/codec'; import '@grpc/grpc-js';"],
   ['server/engine/etcd/a.ts', "import { Etcd3 } from 'etcd3'; import 'etcd3/lib/errors';"],
   [
