@@ -41,7 +41,9 @@ export class WriterTally {
 
   private start(writer: string): Entry {
     const isFull = this.entries.length === MAX_WRITERS;
-    const replaced = isFull ? this.entries.sort((a, b) => b.score - a.score).pop() : undefined;
+    const replaced = isFull
+      ? this.entries.reduce((a, b) => (b.score < a.score ? b : a))
+      : undefined;
 
     // This writer may have had an entry before.
     const entry = {
@@ -51,7 +53,8 @@ export class WriterTally {
       score: replaced?.score ?? 0,
       isLowerBound: isFull,
     };
-    this.entries.push(entry);
+    if (replaced) this.entries[this.entries.indexOf(replaced)] = entry;
+    else this.entries.push(entry);
     return entry;
   }
 }

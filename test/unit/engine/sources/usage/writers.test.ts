@@ -53,6 +53,16 @@ describe('the writer of an object', () => {
     ['an editor of fewer fields', [entry('editor', 'spec', 2), maker], 'maker'],
     ['an editor of as many fields', [maker, entry('editor', 'spec', 3)], 'maker'],
     ['one with two entries', [maker, entry('helm', 'spec', 2), entry('helm', 'data', 2)], 'helm'],
+    [
+      'quotes and braces in a name',
+      [{ manager: 'keyed', fieldsV1: { 'f:metadata': { 'k:{"a":"}}"}': fields(9) } } }, maker],
+      'maker',
+    ],
+    [
+      'content after the metadata',
+      [maker, { manager: 'late', fieldsV1: { 'f:metadata': {}, 'f:spec': fields(4) } }],
+      'late',
+    ],
     ['only metadata', [entry('first', 'metadata', 1), entry('later', 'metadata', 9)], 'first'],
     ['an entry without fields', [{ manager: 'empty' }, maker], 'maker'],
     ['an entry without a name', [entry('', 'spec', 9), maker], 'maker'],
