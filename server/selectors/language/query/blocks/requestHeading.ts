@@ -31,7 +31,8 @@ function writtenRequest(text: string, { anchor, span, listEnd = span.end }: Quer
   const line = text.slice(start, end).trimEnd();
 
   // In an audit event or a log line, the address is in quotes, and other fields follow it.
-  const length = anchor.end - start;
-  const isQuoted = /^\\?["']/.test(line.slice(length));
-  return isQuoted ? line.slice(0, length).replaceAll('\\u0026', '&') : line;
+  const anchored = line.slice(0, anchor.end - start);
+  const isAddress = /^(?:\\?\/|https?:)/.test(anchored);
+  const isQuoted = /^\\?["']/.test(line.slice(anchored.length));
+  return isAddress && isQuoted ? anchored.replaceAll('\\u0026', '&') : line;
 }

@@ -220,6 +220,10 @@ it.each([
   ['"HTTP" verb="LIST" URI="/api/v1/pods?limit=5" latency="3ms"', '/api/v1/pods?limit=5'],
   [String.raw`{"msg":"Get \"https://h/api/v1/pods\": EOF","level":"error"}`, '/api/v1/pods'],
   ['GET "/api/v1/pods"', 'GET "/api/v1/pods"'],
+  ['"requestURI":"/api/v1/pods",', '"requestURI":"/api/v1/pods",'],
+  ['requestURI="/api/v1/pods"', 'requestURI="/api/v1/pods"'],
+  ['"https://h/api/v1/pods"', 'https://h/api/v1/pods'],
+  [String.raw`{"requestURI":"\/api\/v1\/pods","verb":"list"}`, String.raw`\/api\/v1\/pods`],
   ['/api/v1/pods # all', '/api/v1/pods # all'],
   ["kubectl get pods -l 'app=web'", "kubectl get pods -l 'app=web'"],
 ])('takes only the request of %j as its heading', (text, heading) => {
