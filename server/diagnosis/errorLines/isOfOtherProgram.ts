@@ -6,7 +6,9 @@ import { findApiUri } from './namedRequest';
 const KUBERNETES_SIGNS = [
   /etcd|api-?server|\bhelm\b|:(?:6443|2379)\b/i,
   /kube(?:ctl|let|adm|config|-(?:controller-manager|scheduler|proxy|system))/i,
-  /kubernetes(?: |\.default)|k8s\.io/i,
+  /kubernetes\.default|k8s\.io/i,
+  // The name as a word or a host, and not as a collector's field or its value.
+  /(?<![\w=-])(?:kubernetes|k8s)(?: |: ?\w)/i,
   // The header of klog.
   /\b[IWEF]\d{4} [\d:.]+ +\d+ \w+\.go:/,
   // The words of kubectl, client-go, controller-runtime and the kubelet.
