@@ -27,6 +27,7 @@ function focusOtherGroup(): Thenable<unknown> {
   return commands.executeCommand(`workbench.action.${action}`);
 }
 
+/** Each command resolves to false if it failed or the user cancelled it. */
 export function registerCommands(handlers: CommandHandlers, { log, panel }: Services) {
   return Object.entries(handlers).map(([id, handler]) =>
     commands.registerCommand(id, async (...given: unknown[]) => {
@@ -35,8 +36,10 @@ export function registerCommands(handlers: CommandHandlers, { log, panel }: Serv
         if (given.includes(PANEL_BESIDE)) await panel.openBesideActiveGroup();
         const [argument, more] = given.filter((each) => each !== BESIDE && each !== PANEL_BESIDE);
         await handler(argument, more);
+        return true;
       } catch (error) {
         await showFailure(error, log);
+        return false;
       }
     }),
   );

@@ -9,8 +9,9 @@ export async function reopenSnapshot(path: string): Promise<void> {
   await vscodeCommands.executeCommand(commands.openSnapshot, Uri.file(path));
 }
 
-export async function enterPassword(): Promise<void> {
-  await vscodeCommands.executeCommand(commands.enterPassword);
+/** Asks for the open etcd's password. True if it has connected again. */
+export async function enterPassword(): Promise<boolean> {
+  return vscodeCommands.executeCommand<boolean>(commands.enterPassword);
 }
 
 /** Shows a failure with the button that repairs it. If there is none, offers `others`, and returns the choice. */

@@ -72,8 +72,9 @@ export abstract class ReportSession<Report> {
         if (this.status.replacedSnapshot) await reopenSnapshot(this.status.replacedSnapshot);
         return this.refresh();
       case 'enterPassword':
-        await enterPassword();
-        return this.refresh();
+        // After a dismissed prompt, reading would connect and ask a second time.
+        if (await enterPassword()) await this.refresh();
+        return;
       case 'readOther':
         return this.readOther?.(this.offered).catch((error: unknown) => this.showFailure(error));
     }

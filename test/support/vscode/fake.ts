@@ -47,7 +47,10 @@ export function pick(text: string): void {
 /** The content of the Problems view, by URI. */
 export const diagnostics = new Map<string, unknown>();
 
-export const commands = { executeCommand: asyncCall<[id: string, ...args: unknown[]]>() };
+export const commands = {
+  executeCommand: asyncCall<[id: string, ...args: unknown[]]>(),
+  registerCommand: registration<[id: string, run: (...args: unknown[]) => unknown]>(),
+};
 
 export const env = {
   language: 'en',

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { showFailure } from '#client/commands/register';
+import { registerCommands, showFailure, type CommandHandlers } from '#client/commands/register';
+import type { Services } from '#client/commands/services';
 import { FailureError } from '#protocol/messages/errors';
 import { ENTER_PASSWORD, REOPEN_SNAPSHOT } from '#protocol/messages/failure';
 import { commands as names } from '#protocol/names';
@@ -33,3 +34,31 @@ it.each([
     expect(commands.executeCommand.mock.calls).toEqual(run);
   },
 );
+
+function register() {
+  const handler = vi.fn();
+  const panel = { openBesideActiveGroup: vi.fn() };
+  const handlers = { [names.runDemoList]: handler } as unknown as CommandHandlers;
+  registerCommands(handlers, { panel } as unknown as Services);
+  const [, run] = commands.registerCommand.mock.lastCall!;
+  return { run, handler, openBeside: panel.openBesideActiveGroup };
+}
+
+it.each([
+  [['stream'], [], 0],
+  [['stream', 'besideWalkthrough'], [['workbench.action.newGroupRight']], 0],
+  [['stream', 'panelBesideWalkthrough'], [], 1],
+])('makes room beside the walkthrough only if asked: %j', async (given, actions, moves) => {
+  const { run, handler, openBeside } = register();
+  await run(...given);
+  expect(commands.executeCommand.mock.calls).toEqual(actions);
+  expect(openBeside).toHaveBeenCalledTimes(moves);
+  expect(handler.mock.calls).toEqual([['stream', undefined]]);
+});
+
+it('tells the caller of a command whether the user cancelled it', async () => {
+  const { run, handler } = register();
+  expect(await run()).toBe(true);
+  handler.mockRejectedValue(new FailureError({ code: 'cancelled', sentence: 'Not connected.' }));
+  expect(await run()).toBe(false);
+});

@@ -74,9 +74,17 @@ it('offers to enter a refused password, and then measures', async () => {
   ensureOpen.mockRejectedValueOnce(new FailureError(failure));
   await session.refresh();
   expect(posted.at(-1)).toMatchObject({ needsPassword: true });
+  commands.executeCommand.mockResolvedValue(true);
   await press('enterPassword');
   expect(commands.executeCommand.mock.calls).toEqual([['etcdList.enterPassword']]);
   expect(shown().slice(-2)).toEqual([usage, '']);
+});
+
+it('does not ask for the password again after the user dismisses the prompt', async () => {
+  const { ensureOpen, press } = setup();
+  commands.executeCommand.mockResolvedValue(false);
+  await press('enterPassword');
+  expect(ensureOpen).not.toHaveBeenCalled();
 });
 
 it.each([
