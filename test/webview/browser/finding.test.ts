@@ -105,6 +105,19 @@ describe.skipIf(noBrowser)('finding a row', () => {
     await panel.page.getByRole('menuitem', { name: 'Open value' }).waitFor();
   });
 
+  it('sorts by plain values only while they are shown', async () => {
+    panel = await openPanel(browser);
+    panel.host.list = plainValues;
+    const names = () => panel.page.locator('.grid-body .cell.name').allTextContents();
+    await panel.press('Run');
+    await panel.press('Show values');
+    await panel.button('VALUE').click();
+    await panel.button('VALUE').click();
+    await expect.poll(names).toEqual(['/config/key-1', '/config/key-0']);
+    await panel.press('Hide values');
+    await expect.poll(names).toEqual(['/config/key-0', '/config/key-1']);
+  });
+
   it('filters by plain values only while they are shown', async () => {
     panel = await openPanel(browser);
     panel.host.list = plainValues;

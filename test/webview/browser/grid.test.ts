@@ -112,6 +112,27 @@ describe.skipIf(noBrowser)('the grid', () => {
       await panel.settled();
       expect(await names()).toEqual(['b', 'a']);
     });
+
+    it('keeps the sort of a past run until the rows that fill its column have arrived', async () => {
+      await show(data.rows(0, 2));
+      const view = { filter: '', sort: { column: '=STATUS', cell: 1, descending: true } };
+      await panel.host.tell('showPast', { ...data.history[0]!, view });
+      await panel.tab('Results').click();
+      await panel.says('Rows are not stored');
+
+      let sendRest: (() => void) | undefined;
+      panel.host.list = async (_, emit) => {
+        emit({ kind: 'rows', rows: [data.row(1, { name: 'a', cells: ['0/1', ''] })] });
+        await new Promise<void>((resolve) => (sendRest = resolve));
+        emit({ kind: 'rows', rows: [data.row(2, { name: 'b' })] });
+        return data.done();
+      };
+      await panel.run();
+      await expect.poll(names).toEqual(['a']);
+      sendRest?.();
+      const header = panel.page.getByRole('columnheader', { name: 'STATUS' });
+      await expect.poll(() => header.getAttribute('aria-sort')).toBe('descending');
+    });
   });
 
   it('gives no verdict on a filter while the list runs', async () => {

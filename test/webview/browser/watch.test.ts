@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { defaultQuery } from '#protocol/model';
 import type { WatchStep, WatchUpdate } from '#protocol/messages/watch';
 import { waitFor } from '#test/waitFor';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
@@ -29,14 +30,14 @@ describe.skipIf(noBrowser)('Watch', () => {
     await panel.settled();
   }
 
-  /** Lists the first of two pages, which have the rows 10 to 209. */
-  async function list(remainingItemCount = 100): Promise<void> {
+  /** Lists the first of two pages. By default, they have the rows 10 to 209. */
+  async function list(remainingItemCount = 100, pageSize = 100): Promise<void> {
     answer = undefined;
     panel = await openPanel(browser);
     const { host } = panel;
     host.list = ({ position }, emit) => {
       emit({ kind: 'request', request: data.request(1), done: true });
-      emit({ kind: 'rows', rows: data.rows(position ? 110 : 10, 100) });
+      emit({ kind: 'rows', rows: data.rows(position ? 10 + pageSize : 10, pageSize) });
       const total = data.total({
         continue: position ? '' : 'next',
         resourceVersion: '80000',
@@ -131,6 +132,30 @@ describe.skipIf(noBrowser)('Watch', () => {
 
     await panel.run();
     await header.waitFor({ state: 'detached' });
+  });
+
+  it('keeps a sort by the last change after Back, even if sorting takes a while', async () => {
+    await list(1000, 1000);
+    await toggle().press('Space');
+    await send({ kind: 'watching' });
+    const changes = [{ text: 'spec.replicas', count: 1, at: data.now }];
+    await send({ kind: 'MODIFIED', row: data.row(12, { version: '99000', changes }) });
+    await panel.button('CHANGED').click();
+
+    const { host, page } = panel;
+    const header = page.getByRole('columnheader', { name: 'CHANGED' });
+    const query = { ...defaultQuery, resource: 'events' };
+    await host.tell('runQuery', { handle: host.handle, query, follow: false, isLink: true });
+    await header.waitFor({ state: 'detached' });
+
+    // With this clock, each step of the sort uses up its slice of time.
+    await page.evaluate(() => {
+      let now = performance.now();
+      performance.now = () => (now += 10);
+    });
+    await panel.press('Back');
+    await header.waitFor();
+    expect(await header.getAttribute('aria-sort')).toBe('ascending');
   });
 
   it('cuts a long change before the name of an object that is being deleted', async () => {

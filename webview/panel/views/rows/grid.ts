@@ -307,8 +307,9 @@ export class Grid {
   private endSortWithoutColumn(): void {
     const { run, sort } = this;
 
-    // Some columns come only with the rows.
-    const hasAllColumns = this.model.rows.length > 0 && !isRunning(run);
+    // Some columns come only with the rows of the list, or with those of its watch.
+    const hasAllRows = !isRunning(run) && this.watchedRows === this.watch.rows;
+    const hasAllColumns = this.model.rows.length > 0 && hasAllRows;
     if (sort && hasAllColumns && !this.columns.has(sort.column)) {
       this.controller.rows.arrange({ sort: null });
     }
