@@ -19,8 +19,10 @@ export interface SelectorTarget {
   readonly namespaces?: readonly string[];
   /** Absent for the cluster that is open. */
   readonly cluster?: NamedCluster;
-  /** A script's command reads objects that we cannot name, as with `-n $1`, so no count applies. */
+  /** A script's command may read any cluster or namespace, as with `-n $1`, so no count applies. */
   readonly isScopeUnknown?: true;
+  /** It selects only among the Pods of some Nodes. The cluster's labels show a typo, but no count applies. */
+  readonly isOnSomeNodes?: true;
 }
 
 /** The values of `--context` and, if it is given with it, `--kubeconfig`. */

@@ -49,6 +49,11 @@ export function storedIndex(
   return resource === undefined ? undefined : stored.index(resource, target.namespace);
 }
 
+/** Like `storedIndex`, but only if its counts are those of the selector. */
+export function countedIndex(selector: SelectorInfo, stored: StoredLabels): LabelIndex | undefined {
+  return selector.target.isOnSomeNodes ? undefined : storedIndex(selector, stored);
+}
+
 /** The resource whose stored labels apply; undefined if none do. */
 export function storedResource(target: SelectorTarget, stored: StoredLabels): string | undefined {
   return isAboutOpenCluster(target, stored) && !target.isScopeUnknown ? target.resource : undefined;

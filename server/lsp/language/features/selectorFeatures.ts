@@ -28,7 +28,7 @@ import { isMissExplained } from '#selectors/language/across/rules/probablyMisspe
 import { touches } from '../documents/documentDiagnostics';
 import type { DocumentWorker } from '../worker/documentWorker';
 import { currentResult, rangeOf, hoverAt } from '../queryFiles/queryFeatures';
-import { storedIndex, storedResource, type MatchCounts } from '../cluster/matchCounts';
+import { countedIndex, storedResource, type MatchCounts } from '../cluster/matchCounts';
 import { selectedInWorkspace, type WorkspaceParts } from './selectedInWorkspace';
 
 export interface SelectorParts extends WorkspaceParts {
@@ -101,11 +101,11 @@ async function readSample(
   stored: StoredLabels,
   signal: AbortSignal,
 ): Promise<Sample> {
-  const { namespace } = selector.target;
-  const resource = storedResource(selector.target, stored);
+  const { namespace, isOnSomeNodes } = selector.target;
+  const resource = isOnSomeNodes ? undefined : storedResource(selector.target, stored);
   const index =
     resource === undefined || stored.listsSecrets(resource) || !isSampled(selector, stored)
-      ? storedIndex(selector, stored)
+      ? countedIndex(selector, stored)
       : await stored.whenReady(resource, namespace, signal, WAIT_MS);
 
   // Take the age at once: a read in the background may soon replace this index.
@@ -260,7 +260,7 @@ export async function selectorLenses(
   const lineOf = ({ anchor }: SelectorInfo): number => document.positionAt(anchor.start).line;
   const byLine = Map.groupBy(selectors, lineOf);
   const lenses = selectors.flatMap((selector) => {
-    const index = storedIndex(selector, stored);
+    const index = countedIndex(selector, stored);
     const title = index
       ? selectorLensTitle(selector, index, counts.of)
       : secretsGap(selector, stored);
@@ -277,7 +277,7 @@ export async function selectorLenses(
   });
   const next = all
     .slice(MAX_WITH_LENSES)
-    .find((selector) => storedIndex(selector, stored) !== undefined);
+    .find((selector) => countedIndex(selector, stored) !== undefined);
   return next ? [...lenses, lensAt(document, next.anchor, NO_MORE_LENSES)] : lenses;
 }
 
@@ -339,7 +339,7 @@ export async function selectorInlayHints(
   const selectors = all.filter(({ span }) => touches(span, shown));
   requestIndexes(selectors, document, stored);
   return selectors.flatMap((selector) => {
-    const index = storedIndex(selector, stored);
+    const index = countedIndex(selector, stored);
     if (index === undefined || selector.requirements.length < 2 || isEncoded(selector)) return [];
 
     return selector.requirements.flatMap((requirement) => {

@@ -30,7 +30,7 @@ export function inCommandScope(
 
   // `drain` applies its `--pod-selector` only to the Pods of the Nodes that it drains.
   if (flags.uses.some(({ flag }) => flag.name === 'pod-selector')) {
-    return { ...inCluster, isScopeUnknown: true };
+    return { ...inCluster, isOnSomeNodes: true };
   }
 
   const all = flags.uses.findLast(({ flag }) => flag.name === 'all-namespaces');

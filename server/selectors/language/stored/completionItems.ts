@@ -62,7 +62,8 @@ export function completionItems(context: CompletionContext, known: StoredNames):
   const given = new Set(context.alreadyUsed);
   const candidates = findCandidates(context, known, MAX_ITEMS + Math.min(given.size, MAX_EXCLUDED));
   const left = candidates.filter(({ text }) => !given.has(text) && isValid(context, text));
-  const isUncounted = context.target.isScopeUnknown && known.index !== undefined;
+  const { isScopeUnknown, isOnSomeNodes } = context.target;
+  const isUncounted = (isScopeUnknown ?? isOnSomeNodes) && known.index !== undefined;
   return left
     .slice(0, MAX_ITEMS)
     .map((candidate) => (isUncounted ? { ...candidate, detail: 'not counted' } : candidate))

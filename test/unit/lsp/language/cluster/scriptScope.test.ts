@@ -30,8 +30,8 @@ it.each([
   ['kubectl get pods -n shop --all-namespaces=false -l a=b', SHOP],
   ['kubectl get pods --all-namespaces="$1" -l a=b', UNKNOWN],
   ['kubectl get nodes -l a=b', ALL],
-  ['kubectl drain node-1 --pod-selector a=b', UNKNOWN],
-  ['oc adm drain node-1 --pod-selector a=b', UNKNOWN],
+  ['kubectl drain node-1 --pod-selector a=b', { ...ALL, isOnSomeNodes: true }],
+  ['oc adm drain node-1 --pod-selector a=b', { ...ALL, isOnSomeNodes: true }],
   ['kubectl drain --pod-selector c=d -l a=b', ALL],
   ['kubectl logs -f -n shop -l a=b', SHOP],
   ['NS=shop\nkubectl get pods -n "$NS" -l a=b', SHOP],
@@ -125,7 +125,9 @@ async function ask<T>(client: Client, feature: string, text: string): Promise<T>
   };
   await client.notify('textDocument/didOpen', { textDocument });
   const position = { line: 0, character: text.length };
-  return client.rpc.sendRequest<T>(`textDocument/${feature}`, { textDocument, position });
+  const range = { start: { line: 0, character: 0 }, end: position };
+  const params = { textDocument, position, range, context: { diagnostics: [] } };
+  return client.rpc.sendRequest<T>(`textDocument/${feature}`, params);
 }
 
 const hoverOf = async (client: Client, words: string): Promise<string> =>
@@ -157,6 +159,25 @@ it("counts in the context's namespace, and only for the open context", async () 
   expect(await offersOf(client, '')).toEqual([expect.stringContaining('2 Pods')]);
   expect(await offersOf(client, '--context eu -A')).toEqual([]);
   expect(await offersOf(client, '-n "$1"')).toEqual(['not counted']);
+});
+
+it("has no count for drain's Pods, but finds a typo by the cluster's labels", async () => {
+  const pod = object('v1 Pod', 'a', {}, { labels: { app: 'storefront', tier: 'web' } });
+  vi.stubEnv('KUBECONFIG', (await startFakeCluster([pod])).kubeconfig);
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod' });
+  const drain = 'kubectl drain node-1 --pod-selector';
+  const answer = async (feature: string, text: string): Promise<string> =>
+    JSON.stringify(await ask(client, feature, text));
+
+  await expect.poll(() => answer('codeLens', 'kubectl get pods -A -l tier=web')).toMatch(/1 Pod/);
+  expect(await answer('codeAction', `${drain} app=storefornt`)).toContain('storefront');
+  expect(await answer('completion', `${drain} tier=w`)).toContain('not counted');
+  for (const feature of ['hover', 'codeLens', 'inlayHint']) {
+    const labels = 'app=storefront,tier=web';
+    expect(await answer(feature, `kubectl get pods -A -l ${labels}`)).toMatch(/1 Pod/);
+    expect(await answer(feature, `${drain} ${labels}`)).not.toMatch(/\d Pod/);
+  }
 });
 
 it('gives no age in a hover without a count', async () => {
