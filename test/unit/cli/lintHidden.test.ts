@@ -103,6 +103,14 @@ describe('lint', () => {
     },
   );
 
+  it.each([
+    ['logs/plain', '0 of 1 selector matches'],
+    ['logs/chart', '1 selector could not be judged'],
+  ])('says that a command matches nothing only if no template may match: %s', async (path, end) => {
+    const args = ['lint', '--ignore=probably-misspelled', 'logs/run.sh', path];
+    expect((await runCommand(args)).stderr).toContain(`0 warnings. ${end};`);
+  });
+
   it('warns if standard input is empty', async () => {
     const { stderr } = await runCommand(['lint', '-'], { input: '' });
     expect(stderr).toContain('standard input is empty');

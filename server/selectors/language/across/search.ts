@@ -2,7 +2,7 @@
 import { requirementMatcher } from '#engine/kube/selectors/index';
 import type { Diagnostic } from '../diagnostics';
 import type { AddedLabel } from '../kustomize/kustomization';
-import type { SelectorRequirement } from '../model';
+import type { SelectorInfo, SelectorRequirement } from '../model';
 import { misspelledLabel, type Labelled } from '../selectors/typos';
 import { hasLabelledFields } from '../kustomize/buildSteps';
 import {
@@ -36,6 +36,10 @@ export function unlessTooMany<T>(search: () => T): T | undefined {
 
 /** How likely it is that another file is applied with this one: the lower, the likelier. */
 export const Distance = { file: 0, folder: 1, kustomization: 2, far: 3 } as const;
+
+/** How far away a template may write a selector's label. A command is in no folder of manifests, so any chart may. */
+export const templateReach = ({ form }: SelectorInfo): number =>
+  form === 'text' ? Distance.far : Distance.kustomization;
 
 /** Sets that together hold every wanted entry, and others too. */
 export type Superset = readonly IndexedObjects[];

@@ -18,7 +18,16 @@ import { findTypo } from '../../selectors/typos';
 import type { IndexedPath } from '../checkAcross';
 import type { IndexedObject } from '../objectIndex';
 import { storedName, relatedTo } from '../places';
-import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from '../search';
+import {
+  costOf,
+  Distance,
+  isMet,
+  mayBeMet,
+  Search,
+  some,
+  templateReach,
+  unlessTooMany,
+} from '../search';
 import type { WorkspaceVerdicts } from '../../documentAnalysis';
 
 /** Comparing two spellings takes as long as so many comparisons of labels. */
@@ -148,9 +157,7 @@ function typoIn(
   // A query without a namespace gets `default`, so that counts as any namespace.
   const namespace = usesContextNamespace || written === 'default' ? undefined : written;
   const query = { target, namespace, requirements: [requirement] };
-
-  // A command is in no folder of manifests, so any chart of the workspace may have its label.
-  const reach = selector.form === 'text' ? Distance.far : Distance.kustomization;
+  const reach = templateReach(selector);
   const mayBeTemplated = searches.some((search) => some(search.uncertainMatches(query, reach)));
   for (const search of searches) {
     for (const entry of search.scan([search.within(target, Distance.far)], cost)) {
