@@ -28,7 +28,7 @@ import {
   WITH_SUBCHART,
   WRONG,
 } from './charts';
-import { describeHelm, folderWith, ovenWith } from './support';
+import { describeHelm, folderWith, ovenWith, packed } from './support';
 
 const server = useServer();
 afterEach(() => void vi.unstubAllEnvs());
@@ -92,6 +92,13 @@ async function editor(root: string, options: object = {}, workspace = root) {
     marks: (name = SERVICE) =>
       expect.poll(() =>
         published.get(uriOf(name))?.map(({ code, range }) => `${range.start.line + 1} ${code}`),
+      ),
+    links: (name = SERVICE) =>
+      expect.poll(() =>
+        published
+          .get(uriOf(name))
+          ?.flatMap(({ relatedInformation = [] }) => relatedInformation)
+          .map(({ location }) => location.uri),
       ),
     notes: (name = SERVICE) =>
       expect.poll(async () =>
@@ -311,6 +318,20 @@ spec:
     const code = await editor(join(root, 'charts'), {}, root);
     await code.open(SERVICE);
     await code.marks().toEqual(MARKED);
+  });
+
+  it('links a near miss in a packed subchart to its archive', async () => {
+    const [ARCHIVE, FRONT] = ['charts/queue-0.1.0.tgz', 'templates/front.yaml'];
+    const archive = await packed({
+      'queue/Chart.yaml': 'apiVersion: v2\nname: queue\nversion: 0.1.0\n',
+      'queue/templates/pod.yaml':
+        'apiVersion: v1\nkind: Pod\nmetadata: {name: q, labels: {app: broker}}',
+    });
+    const code = await start(
+      ovenWith({ [ARCHIVE]: archive, [FRONT]: service('app: brokre', '-front') }),
+    );
+    await code.open(FRONT);
+    await code.links(FRONT).toContain(code.uriOf(ARCHIVE));
   });
 
   it('shows the rendered labels and what they select, and goes there', async () => {

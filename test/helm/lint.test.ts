@@ -330,6 +330,7 @@ describeHelm('lint --helm', (helm) => {
       env: { PATH: dirname(helm) },
     });
     expect(stdout).toContain('was not checked: parse error');
+    expect(stdout).not.toContain('add --helm');
     expect(sarifFaults(JSON.parse(stdout))).toEqual([]);
   });
 

@@ -7,10 +7,13 @@ import { programWord } from '#common/shell/shellWord';
 import {
   deployment,
   namespace,
+  pod,
   service,
   startFakeCluster,
   type KubeJson,
 } from '#test/apiServer/fakeCluster';
+import { boltFile, writeElement } from '#test/backups/boltWriter';
+import { temporaryFile } from '#test/backups/savedDemo';
 import { runCommand } from '#test/processes/inProcess';
 import { tempFolder } from '#test/tempFolder';
 
@@ -64,6 +67,18 @@ it('gives kubectl the context that was named', async () => {
   expect(remarks[0]?.message).toContain(' --context=prod".');
 });
 
+it('gives kubectl no context for the current one', async () => {
+  const { remarks } = await lint([FRONT, WAITING], '--context=.');
+  expect(remarks[0]?.message).not.toContain('--context');
+});
+
+it('links a workload once, also if its Pods were read', async () => {
+  const pending = pod('web-1', { ...CART, part: 'web' }, 'Deployment/web');
+  const { remarks, lists } = await lint([FRONT, WAITING, pending, service('x', { job: 'y' })]);
+  expect(lists).toContain('shop/pods');
+  expect(remarks).toMatchObject([{ related: [{ object: { name: 'web' } }] }]);
+});
+
 it.each([
   [
     'StatefulSet shop/db, but its only Pod is not ready',
@@ -113,4 +128,18 @@ it.each([
 it("is silent for the Service's file", async () => {
   const file = join(tempFolder({ 'cart.yaml': stringify(FRONT) }), 'cart.yaml');
   expect((await lint([FRONT, WAITING], file)).remarks).toEqual([]);
+});
+
+it('is silent for a backup, whose status is old', async () => {
+  const stored = {
+    'namespaces/shop': namespace('shop'),
+    'services/specs/shop/cart': FRONT,
+    'deployments/shop/web': WAITING,
+  };
+  const key = Object.entries(stored).map(([path, object], i) =>
+    writeElement({ key: `/registry/${path}`, value: JSON.stringify(object), revision: 2 + i }),
+  );
+  const backup = temporaryFile(boltFile({ key, meta: [] }));
+  const { stderr } = await runCommand(['lint', '--snapshot', backup, '-A']);
+  expect(stderr).toContain('0 errors, 0 warnings. 2 of 2 selectors match');
 });

@@ -1070,6 +1070,17 @@ it("offers no key beside a helper that another helper writes for the chart's obj
   expect(keys('id: a')).toEqual(['app', 'part']);
 });
 
+it('names the archive of a packed subchart whose labels it offers', () => {
+  const index = new ObjectIndex();
+  const found = new ManifestFile(workload('q', 'app: broker')).analyze().summary?.objects ?? [];
+  const objects = found.map((it) => ({ ...it, anyRelease: 'release' }));
+  index.set(resolve('/shop/q.tgz-unpacked/a.yaml'), { objects, editedKeys: [] });
+  const text = named('q', '\n    ');
+  const context = new ManifestFile(text).completionContextAt(text.indexOf('\n  ports'))!;
+  const [first] = offeredLabels(context, [{ index, path: resolve('/shop/service.yaml') }]);
+  expect(first?.detail).toContain('a.yaml in q.tgz');
+});
+
 it("takes a workload's name as evidence only if all objects of a template have it", () => {
   const first = (...names: string[]): string | undefined => {
     const index = new ObjectIndex();

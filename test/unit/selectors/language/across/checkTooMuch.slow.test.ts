@@ -297,6 +297,10 @@ describe('a ServiceMonitor with a wrong label and a wrong port', () => {
     ['a label too many', SERVED + monitor('port: metrics', '', `${APP}, tier: front`)],
     ['a typo, and another name', service('till') + CART + BOTH],
     ['the port only on a stranger', SERVED + named('stats', 'app: stats', STATS) + BOTH],
+    [
+      'a misspelled key, and the port only on a stranger',
+      SERVED + named('stats', 'app: stats', STATS) + monitor('port: metrics', '', 'apps: cart'),
+    ],
     ['a right port too', SERVED + monitor('port: web}, {port: metrics', '', TYPO)],
   ])('gets both in one warning if it has %s', (_, files) => {
     expect(codes(files)).toEqual(['selects-no-service']);
@@ -314,6 +318,13 @@ describe('a ServiceMonitor with a wrong label and a wrong port', () => {
     ['the port is right', SERVED + monitor('port: web', '', TYPO)],
     ['it names a targetPort', SERVED + monitor('targetPort: http', '', TYPO)],
     ['a Service with the same labels has the port', SERVED + named('till', APP, STATS) + BOTH],
+    [
+      'another Service that meets its expression has the port',
+      named('cart', `${APP}, tier: a`, '{name: web}') +
+        named('till', `${APP}, tier: b`, STATS) +
+        CART +
+        BOTH.replace('matchLabels', 'matchExpressions: [{key: tier, operator: Exists}], $&'),
+    ],
     [
       "a template fills in a port's name",
       named('cart', APP, '{name: "{{ .name }}"}') + CART + BOTH,

@@ -179,6 +179,13 @@ describe('a hover', () => {
     );
   });
 
+  it('says nothing of a sample that gave no count', () => {
+    const unread = requirement('spec.size', '=', ['big'], { kind: 'field' });
+    const alternatives = [{ labels: '', fields: 'spec.size=big' }];
+    const sample = indexOf(objects, { total: 4210 });
+    expect(selectorHover(site('', [unread], { alternatives }), sample)).not.toContain('sample');
+  });
+
   it('works without an index', () => {
     const { target, ...rest } = nginx;
     expect(read(selectorHover({ ...rest, target }, undefined))).toBe(
