@@ -62,7 +62,11 @@ const SLOW_STEP_MS = 1000;
 /** The reasons of 401, and of a read's 403. */
 export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
 const REFUSALS = [...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready'];
-const TURNED_AWAY_REASONS = TURNED_AWAY.flatMap(({ causes }) => causes);
+const TURNED_AWAY_REASONS = [
+  ...TURNED_AWAY.flatMap(({ causes }) => causes),
+  'node-forbidden',
+  'roles-not-loaded',
+];
 const ETCDCTL_GIVES_UP =
   /^(?:Error: |\S+ is unhealthy: [\w ]+: |Failed to .+ \()context deadline exceeded\)?$/;
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
@@ -172,7 +176,7 @@ export function explainPaste(text: string): ExplainedPaste {
   };
 }
 
-/** Whether a usual cause of a status is possible for this request. */
+/** Whether a usual cause of a status is possible for this request, whose verb may be unknown. */
 function mayCause(id: string, { verb, uri, objectRef }: Measurement): boolean {
   const isRead = ['get', 'list', 'watch'].includes(verb);
   switch (id) {
@@ -180,13 +184,13 @@ function mayCause(id: string, { verb, uri, objectRef }: Measurement): boolean {
     case 'admission-denied':
       return !isRead;
     case 'cache-not-ready':
-      return isRead;
+      return isRead || verb === '';
     case 'disruption-budget':
       return objectRef?.subresource === 'eviction';
     case 'list-expired':
-      return verb !== 'watch';
+      return verb === 'list' || verb === '';
     case 'revision-too-old':
-      return !/[?&]continue=[^&]/.test(uri);
+      return verb !== 'list' || !/[?&]continue=[^&]/.test(uri);
     default:
       return true;
   }
@@ -199,8 +203,7 @@ export function describeStatus(status: Status): Pick<ExplainedPaste, 'status' | 
     const reason = reasonById(id);
     if (reason === undefined) return [];
 
-    const detail = id === 'list-expired' ? 'its continue token has expired' : undefined;
-    const error = describeError({ reason, name: '', detail }, []);
+    const error = describeError({ reason, name: '' }, []);
     return [{ ...error, advice: reason.nextStep ?? error.advice }];
   });
   const hasSeveral = errors.length > 1 || ordinaryCause !== undefined;

@@ -30,6 +30,13 @@ const LABEL = anyOf('http (?:http_?)?status (?:status_?)?code responded');
 const FROM_SERVER = 'from (?:the )?(?:api|kube|k8s)\\w*';
 /** What follows a status in a sentence. A noun or a unit would make the number a count. */
 const ENDS = String.raw`(?:$|[,;!?)]|\.(?!\d)| ${anyOf('from on when while after during in for every and but')}\b)`;
+/** "With" comes before a count too, unless it follows one of these: "failed with 410", but "synced with 410". */
+const ANSWERED = anyOf('fail\\w* respond\\w* replied answered rejected refused denied');
+/** The words around a number that a log line also uses for a count of objects. */
+const AROUND_COUNT = new RegExp(
+  String.raw`(?<!\b${ANSWERED} )\bwith (?=\d)|\b\d+ from (?:the )?(?:watch )?cache\b`,
+  'g',
+);
 
 /** The names of a status as a pattern, with or without their spaces. */
 const namesOf = ({ name, otherNames = [] }: Status): string =>
@@ -47,7 +54,9 @@ function isOnly(status: Status, text: string): boolean {
 /** Whether a sentence reports the status. Some names alone are everyday words, so only the code counts. */
 function isReported(status: Status, text: string): boolean {
   const { code } = status;
-  const named = String.raw`(?<![\w=./-])${code}(?:\W{1,3}${namesOf(status)}| errors?|s? ${FROM_SERVER})\b`;
+
+  // Python logs the milliseconds right before the level: `08:00:00,429 ERROR`.
+  const named = String.raw`(?<![\w=./-]|\d[,:])${code}(?:\W{1,3}${namesOf(status)}| errors?|s? ${FROM_SERVER})\b`;
   return new RegExp(String.raw`${named}|\b${REPORTS}${code}s?${ENDS}`).test(text);
 }
 
@@ -72,7 +81,7 @@ export function findStatusBeside(uri: string, line: string): Status | undefined 
     const codeAfterUri = String.raw`^\W{1,5}${code}(?! ?[\w.])`;
     const nameAfterUri = String.raw`(?:^\W{1,5}|: )${namesOf(status)}(?:$|[,.")])`;
     return (
-      isReported(status, text) ||
+      isReported(status, text.replace(AROUND_COUNT, '')) ||
       new RegExp(labelled).test(text) ||
       new RegExp(`${codeAfterUri}|${nameAfterUri}`, 'i').test(after)
     );

@@ -111,7 +111,7 @@ export const isRefused = ({ code = 0 }: Measurement): boolean => [401, 403, 429]
  * after a read. A kubelet may refuse a Pod's log that late too, and a PodDisruptionBudget an eviction.
  */
 export function refusedText(one: Measurement): string {
-  if (!isRefused(one) || one.objectRef?.subresource !== '') return '';
+  if (!isRefused(one) || one.verb === '' || one.objectRef?.subresource !== '') return '';
   if (/^(?:get|list|watch)$/.test(one.verb)) return 'It was refused, and never reached storage.';
   return one.verb === 'deletecollection' ? '' : 'It was refused, so nothing was written.';
 }

@@ -12,7 +12,9 @@ import type { ObjectRef } from '#diagnosis/audit/log/loggedRequest';
 /** The names in a path are shown, so it ends at the first character that no name has. */
 const API_URI = /(?:\/api\/v1|\/apis\/[\w.-]+\/v\d\w*)\/[\w.:/-]*\w(?:\?[^\s"']*)?/;
 const METHOD =
-  /\b(?:verb|method)"?[:=] ?"?(\w+)|\b(get|put|post|patch|delete)[ :]"?(?:http|\/api)/i;
+  /\b(?:verb|method)"?[:=] ?"?(\w+)|\b(get|put|post|patch|delete)(?:[ :]| at: )"?(?:http|\/api)/i;
+/** Words and options that only a read has. */
+const READ_SIGN = /\b(?:get|list|watch)\b|[?&](?:limit|continue|labelSelector|fieldSelector)=/i;
 const KNOWN_VERB = /^(?:get|list|watch|create|update|patch|delete)/;
 
 /** The first path of a Kubernetes resource in the text, with its query. */
@@ -32,6 +34,9 @@ export function findRequest(text: string): NamedRequest | undefined {
   const [, field, word] = METHOD.exec(text) ?? [];
   return requestOfUri(field ?? word ?? 'get', uri);
 }
+
+/** Whether a line shows its request's verb. Otherwise `findRequest` assumes a read. */
+export const showsVerb = (text: string): boolean => METHOD.test(text) || READ_SIGN.test(text);
 
 /** Names a request's resource in the plural: `Pods`, or `widgets.example.com`. */
 export function kindsOf(target: ObjectRef): string {
@@ -56,5 +61,6 @@ export function targetText(target: ObjectRef): string {
 export function requestText({ verb, objectRef, key }: NamedRequest & { key?: string }): string {
   const noun = KNOWN_VERB.exec(verb)?.[0] ?? 'request';
   const what = objectRef ? targetText(objectRef) : key;
-  return `${noun === 'update' ? 'an' : 'a'} ${noun}${what ? ` of ${what}` : ''}`;
+  const preposition = noun === 'request' ? 'for' : 'of';
+  return `${noun === 'update' ? 'an' : 'a'} ${noun}${what ? ` ${preposition} ${what}` : ''}`;
 }

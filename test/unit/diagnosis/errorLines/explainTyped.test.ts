@@ -16,7 +16,7 @@ describe('a status', () => {
   );
 
   it('lists the expired token first for 410', () => {
-    expect(explainTyped('410').errors[0]?.summary).toContain('continue token has expired');
+    expect(explainTyped('410').errors[0]?.summary).toContain('continue token expired');
   });
 
   it.each([

@@ -46,7 +46,7 @@ describe('the name of a trace', () => {
     ],
     ['"cacher.Watch" audit-id:a,type:pods', 'A watch of pods took 7.0 s to open.'],
     ['"cacher.Feed" audit-id:a', 'A request took 7.0 s.'],
-    ['"Feed" url:/api/v1/nodes', 'A request of Nodes took 7.0 s.'],
+    ['"Feed" url:/api/v1/nodes', 'A request for Nodes took 7.0 s.'],
     ['"cacher.getKeys" audit-id:', 'the API server asked for itself'],
   ])('decides what %s is', (header, expected) => {
     expect(answer(trace(header))).toContain(expected);

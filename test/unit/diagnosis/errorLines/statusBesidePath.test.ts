@@ -5,6 +5,7 @@ import { runCommand } from '#test/processes/inProcess';
 const PODS = '/api/v1/namespaces/shop/pods';
 const BUSY = ['flow-control', 'cache-not-ready'];
 const DENIED = ['missing-permission', 'no-credentials'];
+const OF_WRITES = ['quota', 'admission-denied'];
 const GONE = ['list-expired', 'revision-too-old'];
 
 const reasonsOf = (text: string): string[] => explainPaste(text).errors.map(({ reason }) => reason);
@@ -19,9 +20,18 @@ describe('a status beside a path', () => {
     [`GET at: https://192.0.2.1${PODS}. Message: Too Many Requests.`, BUSY],
     [`GET ${PODS} responded 429 after 12ms`, BUSY],
     [`GET ${PODS} -> 403`, DENIED],
-    [`403 Client Error: Forbidden for url: https://192.0.2.1${PODS}`, DENIED],
+    [`403 Client Error: Forbidden for url: https://192.0.2.1${PODS}?limit=5`, DENIED],
+    [`403 Client Error: Forbidden for url: https://192.0.2.1${PODS}`, [...DENIED, ...OF_WRITES]],
+    [`POST at: https://192.0.2.1${PODS}. Message: Too Many Requests.`, ['flow-control']],
+    [`GET ${PODS} failed with 429`, BUSY],
+    [`GET ${PODS} ended with 403 Forbidden`, DENIED],
+    [`got 429 from https://192.0.2.1${PODS}`, BUSY],
+    [`GET ${PODS} status=410 from cache`, GONE],
+    [`HTTP 410: ${PODS}`, GONE],
+    [`HTTP 410: GET ${PODS}/web`, ['revision-too-old']],
+    [`HTTP 410: GET ${PODS}?watch=true&continue=abc`, ['revision-too-old']],
     [`the list of ${PODS} returned 410`, GONE],
-    [`HTTP 403: POST ${PODS}`, [...DENIED, 'quota', 'admission-denied']],
+    [`HTTP 403: POST ${PODS}`, [...DENIED, ...OF_WRITES]],
     [`HTTP 429: POST ${PODS}`, ['flow-control']],
     [`HTTP 429: POST ${PODS}/web/eviction`, ['flow-control', 'disruption-budget']],
     [`HTTP 410: GET ${PODS}?watch=true`, ['revision-too-old']],
@@ -36,6 +46,10 @@ describe('a status beside a path', () => {
     `GET ${PODS}/http-429`,
     `GET ${PODS} 429 ms`,
     `GET ${PODS} returned 410 objects`,
+    `GET ${PODS} answered with 410 from cache`,
+    `GET ${PODS} returned 429 from the watch cache`,
+    `synced ${PODS} with 403 in 2 s`,
+    `2027-03-04 08:00:00,429 ERROR cannot parse the reply to GET ${PODS}`,
     `GET ${PODS} status=4290`,
     `GET ${PODS} is gone from the docs`,
     `kubectl get --raw ${PODS} | grep "403 Forbidden"`,
@@ -43,6 +57,17 @@ describe('a status beside a path', () => {
     'HTTP 429: GET /api/v1/invoices/7',
   ])('is not found in %j', (text) => {
     expect(paragraphsOf(explainPaste(text))).toEqual([]);
+  });
+
+  it('calls no request a list if the line has no verb', () => {
+    const [request] = explainPaste(`HTTP 403: ${PODS}`).measured;
+    expect(request?.summary).toBe('A request for Pods in the namespace shop got status 403.');
+    expect(request?.meaning).toBe('');
+  });
+
+  it('names an expired continue token once', () => {
+    const [cause] = explainPaste(`HTTP 410: GET ${PODS}`).errors;
+    expect(cause?.summary).toBe('The continue token expired before the list finished.');
   });
 
   it('gives way to the message of the server', () => {
@@ -75,6 +100,14 @@ it.each([
   ['heron "GET /api/v1/pods HTTP/1.1" 429 9', false],
   [
     'Get "https://192.0.2.1/api/v1/pods": the server has received too many requests and has asked us to try again later',
+    false,
+  ],
+  [
+    'Get "https://192.0.2.1/api/v1/pods": pods is forbidden: User "system:node:a" cannot list resource "pods" in API group "" at the cluster scope: can only list/watch pods with spec.nodeName field selector',
+    false,
+  ],
+  [
+    'Get "https://192.0.2.1/api/v1/pods": pods is forbidden: User "heron" cannot list resource "pods" in API group "" at the cluster scope: RBAC: clusterrole.rbac.authorization.k8s.io "system:basic-user" not found',
     false,
   ],
   ['heron "GET /api/v1/pods HTTP/1.1" 500 9', true],
