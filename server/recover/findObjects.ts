@@ -78,9 +78,9 @@ export async function findObjects(
   for (const state of states) found.add(state, reason);
   noteStoredVersion([...found.objects.values()], named?.form.apiVersion, options);
 
-  const searches: Deletions[] = earlierPath ? [await timeline.deletions(earlierPath, upTo)] : [];
+  const earlierSearch = earlierPath ? [await timeline.deletions(earlierPath, upTo)] : [];
   const storage = await addStorage(finder, found, scope.namespace, upTo);
-  searches.push(...storage.searches);
+  const searches = [...earlierSearch, ...storage.searches];
   const deletedNamespaces = await addNamespaces(finder, found, storage.namespaces, scope);
 
   const earlier = await findEarlierDeletions(finder, searches, found.states, own);
@@ -152,7 +152,7 @@ async function openSearch(
   return { finder, scope, named, latest };
 }
 
-/** What the source itself may hide. A whole resource or an earlier state `needsDeletions`, and kine shows none. */
+/** Finds the source's own gaps. kine shows no deletions, so a whole resource or an earlier state may lack objects. */
 function sourceGaps(
   { snapshot }: Source,
   { noHistory }: Timeline,

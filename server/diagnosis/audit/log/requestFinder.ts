@@ -90,7 +90,7 @@ export class RequestFinder {
     return false;
   }
 
-  /** Counts one request that was read from `fields`. False if it is cut off before its caller. */
+  /** Counts one request. Returns false for a cut line from etcd, or one without agent and code. */
   private takeRequest(
     request: LoggedRequest,
     form: LogForm,

@@ -6,7 +6,7 @@
  * in that time, and the controllers' work that its writes trigger. Traffic that is part of a demand
  * starts no second one for the same time.
  *
- * Work is the time that requests would take on a calm server, in seconds (`trafficCost.ts`).
+ * Work is the time that requests would take on a calm server, in seconds (`traffic/trafficCost.ts`).
  */
 import { sum } from '#common/collections/sum';
 import {

@@ -62,35 +62,39 @@ export async function hoverSelector(
 
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
   const sample = await readSample(selector, stored, signal);
-  const named = await inWorkspace;
+  const inFiles = await inWorkspace;
   if (document.version !== version) return null;
 
   // The selector of a query or a command is about the cluster alone.
   const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
   const inCluster = describeInCluster(selector, sample, stored, connection);
-  const { index, counted, owners, failure } = inCluster;
-  const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
-  const words = isEnough ? undefined : selectorHover(selector, index);
+  const { index, countAge, owners, failure } = inCluster;
+  const matchSaysAll =
+    inFiles?.isMatch === true && index === undefined && isPlainSelector(selector);
+  const meaning = matchSaysAll ? undefined : selectorHover(selector, index);
   const hover = (...paragraphs: Paragraph[]): HoverText =>
     hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
-  if (connection === undefined || (index ?? owners) === undefined) {
-    return hover(rendered?.value, words, counted, named?.text, failure);
+
+  const hasReadCluster = index !== undefined || owners !== undefined;
+  if (connection === undefined || !hasReadCluster) {
+    return hover(rendered?.value, meaning, countAge, inFiles?.text, failure);
   }
 
   // The cluster and the files may disagree, so each gets a section.
   const result = await analyses.get(document);
   return hover(
     `**In the connection "${escapeMarkdown(connection.name)}"**`,
-    words,
+    meaning,
     ...clusterParagraphs(selector, inCluster, result, connection),
-    ...filesSection(rendered?.value, named?.text, markText(selector, inCluster, result, parts)),
+    ...filesSection(rendered?.value, inFiles?.text, markText(selector, inCluster, result, parts)),
   );
 }
 
-/** Left out of a hover unless it is a text. */
+/** A hover skips a paragraph that is false, undefined or empty. */
 type Paragraph = string | false | undefined;
 
 interface Sample {
+  readonly resource: string | undefined;
   readonly index: LabelIndex | undefined;
   readonly ageMs: number | undefined;
 }
@@ -109,12 +113,11 @@ async function readSample(
       : await stored.whenReady(resource, namespace, signal, WAIT_MS);
 
   // Take the age at once: a read in the background may soon replace this index.
-  return { index, ageMs: stored.ageMs(resource ?? '', namespace) };
+  return { resource, index, ageMs: stored.ageMs(resource ?? '', namespace) };
 }
 
 interface InCluster extends Readonly<ReturnType<typeof agreeingReads>> {
-  /** The age of the count. */
-  readonly counted: Paragraph;
+  readonly countAge: Paragraph;
   /** Names the objects that the selector matches. */
   readonly owners: string | undefined;
   /** Why there is no count. */
@@ -129,13 +132,13 @@ function describeInCluster(
 ): InCluster {
   const { index, objects } = agreeingReads(selector, sample, connection);
   const { target } = selector;
-  const resource = storedResource(target, stored);
+  const { resource } = sample;
   const read = resource === undefined ? undefined : stored.state(resource, target.namespace);
   const gap = index ? undefined : secretsGap(selector, stored);
   return {
     index,
     objects,
-    counted: index && hasCount(selector, index) && ageText('Counted', sample.ageMs),
+    countAge: index && hasCount(selector, index) && ageText('Counted', sample.ageMs),
     owners: objects && ownersText(selector, objects.stored, connection?.id),
     failure: read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap,
   };
@@ -143,12 +146,12 @@ function describeInCluster(
 
 function clusterParagraphs(
   selector: SelectorInfo,
-  { counted, owners, objects, failure }: InCluster,
+  { countAge, owners, objects, failure }: InCluster,
   result: AnalysisResult,
   { clock }: OpenConnection,
 ): Paragraph[] {
   return [
-    counted,
+    countAge,
     owners,
     owners && objects && ageText('These matches were read', clock.monotonic() - objects.readAt),
     isUnmonitored(selector, result) && `This has no effect: ${UNMONITORED}.`,

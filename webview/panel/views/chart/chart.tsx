@@ -27,49 +27,49 @@ export function Chart({ state, controller }: ViewProps): VNode {
   const isNarrow = useMediaQuery('(max-width: 519px)');
   const [isFolded = isNarrow, setFolded] = useState<boolean>();
 
-  const shown = useChartContent(run, state);
-  const isStripBeside = useStripBeside(shown);
+  const content = useChartContent(run, state);
+  const isStripBeside = useStripBeside(content);
   const range = useKeyRange(run);
-  const parts = run ? chartParts(run, shown, range) : NO_PARTS;
+  const parts = run ? chartParts(run, content, range) : NO_PARTS;
   const { lane } = parts;
   const height = isShort ? Math.round(lane.height * SHORT_SHARE) : lane.height;
 
   const select = (index: number): void => {
-    const n = shown?.requestAt(index);
+    const n = content?.requestAt(index);
     if (n !== undefined) controller.store.dispatch({ type: 'request', n });
   };
 
   const bars = useMemo(
     () =>
-      shown && (
+      content && (
         <PageBars
-          drawing={{ ...shown.drawing, width, height }}
-          summary={shown.summary}
+          drawing={{ ...content.drawing, width, height }}
+          summary={content.summary}
           onSelect={select}
         />
       ),
-    [shown, width, height],
+    [content, width, height],
   );
 
   const classes = ['chart-box'];
   if (isStripBeside) classes.push('side-by-side');
-  if (isFolded && shown) classes.push('folded');
-  if (shown && !lane.hasRun) classes.push('would');
+  if (isFolded && content) classes.push('folded');
+  if (content && !lane.hasRun) classes.push('would');
   if (isOfOtherConnection(state)) classes.push('elsewhere');
   return (
     <section
       class={classes.join(' ')}
-      aria-label={shown ? 'Page sizes' : 'Keys'}
+      aria-label={content ? 'Page sizes' : 'Keys'}
       hidden={!parts.hasContent || hidesRun(state)}
     >
-      <ChartHead shown={shown} parts={parts} isFolded={isFolded} onFold={setFolded} />
+      <ChartHead content={content} parts={parts} isFolded={isFolded} onFold={setFolded} />
       <div ref={box} class="chart-room" />
       <div class="chart-parts">
-        <div class="chart-bars" hidden={!shown}>
+        <div class="chart-bars" hidden={!content}>
           {width > 0 && bars}
         </div>
         <div class="strips">
-          {run && <Strips run={run} shown={shown} parts={parts} controller={controller} />}
+          {run && <Strips run={run} content={content} parts={parts} controller={controller} />}
         </div>
       </div>
     </section>
@@ -77,7 +77,7 @@ export function Chart({ state, controller }: ViewProps): VNode {
 }
 
 interface PartsProps {
-  readonly shown: ChartContent | undefined;
+  readonly content: ChartContent | undefined;
   readonly parts: ChartParts;
 }
 
@@ -87,27 +87,27 @@ interface HeadProps extends PartsProps {
 }
 
 /** The caption. If there are bars, it is the button that folds them. */
-function ChartHead({ shown, parts: { lane, why }, isFolded, onFold }: HeadProps): VNode {
+function ChartHead({ content, parts: { lane, why }, isFolded, onFold }: HeadProps): VNode {
   const caption = (
     <span class="chart-why">
       {lane.name !== '' && <b>{`${lane.name}: `}</b>}
-      {why || shown?.caption}
+      {why || content?.caption}
     </span>
   );
   return (
     <div class="chart-head">
-      {!shown && why !== '' && <p>{caption}</p>}
+      {!content && why !== '' && <p>{caption}</p>}
       <button
         type="button"
         class="menu-button chart-fold"
-        hidden={!shown}
+        hidden={!content}
         aria-expanded={!isFolded}
         onClick={() => onFold(!isFolded)}
       >
-        {shown && caption}
+        {content && caption}
         <span class="chevron" aria-hidden="true" />
       </button>
-      {shown && <p class="chart-sizes">{shown.line}</p>}
+      {content && <p class="chart-sizes">{content.line}</p>}
     </div>
   );
 }
@@ -115,7 +115,7 @@ function ChartHead({ shown, parts: { lane, why }, isFolded, onFold }: HeadProps)
 type StripsProps = PartsProps & Pick<ViewProps, 'controller'> & { readonly run: Run };
 
 /** The strip of keys, or its placeholder, or else only the legend of the bars. */
-function Strips({ run, shown, parts, controller: { store } }: StripsProps): VNode {
+function Strips({ run, content, parts, controller: { store } }: StripsProps): VNode {
   const { strip, awaitsStrip, marks } = parts;
   const showToken = (): void => {
     const step = { listId: run.listId, index: run.tokens.length - 1 };
@@ -132,7 +132,7 @@ function Strips({ run, shown, parts, controller: { store } }: StripsProps): VNod
           Reading…
         </Strip>
       )}
-      {!strip && !awaitsStrip && shown && (
+      {!strip && !awaitsStrip && content && (
         <ul class="strip-labels" aria-hidden="true">
           {markItems(marks)}
         </ul>
@@ -158,13 +158,13 @@ function useKeyRange(run: Run | null): KeyRange | undefined {
 }
 
 /** Whether the strip of keys goes beside the bars, and not below them. */
-function useStripBeside(shown: ChartContent | undefined): boolean {
+function useStripBeside(content: ChartContent | undefined): boolean {
   // A window of 1,400 px leaves about this much beside the side bar.
   const isWide = useMediaQuery('(min-width: 1020px)');
   const needsRows = useMediaQuery('(min-width: 860px) and (max-height: 699px)');
 
   // After Next page, only the new bars need labels.
-  const { pages = [], newest = 0 } = shown?.drawing ?? {};
+  const { pages = [], newest = 0 } = content?.drawing ?? {};
   return isWide || (needsRows && pages.length - newest <= FEW_BARS);
 }
 

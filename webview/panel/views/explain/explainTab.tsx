@@ -97,7 +97,7 @@ export function ExplainTab(view: ViewProps): VNode {
   );
 }
 
-/** The content of the last fold. */
+/** The estimate for another cluster size, and the API server's steps. */
 function EstimateAndSteps(view: ViewProps): VNode {
   const { answer } = view.state.explain;
   const { request, served, versionFrom, chains = [], alternatives = [] } = answer ?? {};

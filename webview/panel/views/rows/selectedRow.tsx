@@ -24,7 +24,7 @@ function changeTitle({ at, isStated, count }: SeenChange): string {
   return count === 1 ? time : `${time} (last of ${thousands(count)})`;
 }
 
-type GridProps = ViewProps & { readonly grid: Grid };
+export type GridProps = ViewProps & { readonly grid: Grid };
 
 export function SelectedRow(props: GridProps): VNode | null {
   const { grid } = props;
@@ -41,18 +41,18 @@ export function SelectedRow(props: GridProps): VNode | null {
   }, [problems.length, changes.length > 0]);
   if (grid.model.rowCount === 0 || grid.model.rows.every(isPlainValue)) return null;
 
-  const column = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
-  const message = column && activeRow ? columnText(column, activeRow, 0) : undefined;
+  const messageColumn = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
+  const message = messageColumn && activeRow ? columnText(messageColumn, activeRow, 0) : undefined;
   return (
     <div
-      class={`selected-row${column ? ' with-message' : ''}`}
+      class={`selected-row${messageColumn ? ' with-message' : ''}`}
       role="group"
       aria-label="Selected row"
       style={{ '--rows': grid.model.length + 1 }}
     >
       <div class="row-links">
         {!activeRow && (
-          <span class="heard">{`Select a row to see its ${column ? 'message' : 'links and problems'}.`}</span>
+          <span class="heard">{`Select a row to see its ${messageColumn ? 'message' : 'links and problems'}.`}</span>
         )}
         {row && <RowButtons {...props} row={row} summary={summary} />}
       </div>

@@ -118,7 +118,7 @@ function summarizeSpec(
   };
 }
 
-/** The labels that a selector sees, and the object's own if those are others. */
+/** The labels that a selector sees, and the object's own labels if they differ. */
 function summarizeLabels(
   tree: YamlTree,
   value: YamlValue,
