@@ -2,7 +2,6 @@
 import { plainText } from '#common/text/escape';
 import { shareText } from '#common/text/figures';
 import { bytesText, counted } from '#common/text/numbers';
-import { isInGap } from '#protocol/queries/kindsSearched';
 import {
   familyName,
   findMainWriter,
@@ -10,26 +9,26 @@ import {
   type FamilyTotals,
   type HelmTotals,
 } from '#protocol/reports/etcdUsage';
-import { dataName, objectName, objectsText, pluralOf, whereText } from './describeCause';
-import { countText, writtenBy } from './describeWriters';
+import { atLeast, dataName, objectName, objectsText, pluralOf, whereText } from './describeCause';
+import { countText, writersText, writtenBy } from './describeWriters';
 import { isMostlyHistory, type Part } from './findParts';
 
 /** A part's sentence mentions deleted objects if their history has this share of it. */
 const DELETED_SHARE = 0.1;
 
+const hasCurrent = ({ live }: Part): boolean => Math.round(live.objects) > 0;
 const hasDeleted = ({ deleted, bytes }: Part): boolean => deleted.bytes > DELETED_SHARE * bytes;
 
 /** A clause for each part, such as `640 configmaps named bill-* take 83 % of the data (382.5 kB), written by till`. */
 export function describeParts(parts: readonly Part[], usage: EtcdUsage): string[] {
   const firstSized = parts.find(({ group }) => !group.isUnsized);
   return parts.map((part, rank) => {
-    const bound = isInGap(usage.kinds, part.group.resource) ? 'at least ' : '';
-    const subject = bound + describeSubject(part, parts.slice(0, rank), usage);
+    const subject = describeSubject(part, parts.slice(0, rank), usage);
     const isOne = Math.round(part.live.objects) === 1 && !hasDeleted(part);
     const size = part.group.isUnsized
       ? `${isOne ? 'is' : 'are'} of unknown size`
       : `${isOne ? 'takes' : 'take'} ${describeShare(part, part === firstSized, usage)}`;
-    return `${subject} ${size}${describeDetails(part)}`;
+    return `${subject} ${size}${describeDetails(part, usage)}`;
   });
 }
 
@@ -40,15 +39,16 @@ function describeShare(part: Part, namesWhole: boolean, usage: EtcdUsage): strin
   const share = `${isExact ? '' : 'about '}${shareText(part.bytes, all.bytes)}`;
   const whole = namesWhole ? ` of the ${dataName(usage)}` : '';
   const size = bytesText(Math.round(part.bytes));
+  if (!hasCurrent(part)) return `${share}${whole} (${size})`;
   if (isMostlyHistory(part)) return `${share}${whole} (${size}), mostly with old revisions`;
 
   return `${share}${whole} (${size}${part.historyBytes > 0 ? ' with old revisions' : ''})`;
 }
 
 /** What follows a part's size: its writers, and the state of its objects. Empty if neither is known. */
-export function describeDetails(part: Part): string {
+export function describeDetails(part: Part, usage: EtcdUsage): string {
   const { finished = 0, pending = 0 } = part.life ?? {};
-  const facts = [describeWriters(part)];
+  const facts = [describeWriters(part, usage) + describeRewriter(part)];
   if (Math.round(finished) > 0) facts.push(`${countText(finished, part)} finished`);
   if (Math.round(pending) > 0) facts.push(`${countText(pending, part)} Pending`);
   if (part.family?.involvedObject) {
@@ -58,20 +58,30 @@ export function describeDetails(part: Part): string {
   return facts.join('; ');
 }
 
-function describeWriters(part: Part): string {
-  if (!isMostlyHistory(part)) return writtenBy(part.live, part);
+/** Says who wrote the current objects, and who wrote the deleted ones if the part names those. */
+function describeWriters(part: Part, { isSnapshot }: EtcdUsage): string {
+  if (!hasDeleted(part)) return writtenBy(part.live, part);
 
-  // Who made the objects need not be who keeps rewriting them.
+  // A live etcd shows only a sample of its deleted objects.
+  const deleted = part.family && writersText(part.family.deleted, { isSampled: !isSnapshot });
+  if (deleted && !hasCurrent(part)) return `, written by ${deleted}`;
+
+  const current = writersText(part.live, part);
+  const ofCurrent = current ? `; current ones written by ${current}` : '';
+  return deleted ? `${ofCurrent}; deleted ones written by ${deleted}` : ofCurrent;
+}
+
+/** Says who keeps rewriting the objects, if that takes most of the part. It need not be who made them. */
+function describeRewriter(part: Part): string {
   const { family, group, without } = part;
   const { live, rewritten, deleted } = family ?? group;
-  const isRewritten = rewritten.bytes > live.bytes + deleted.bytes;
-  const isWholeResource = !family && without.length === 0;
-  const writer =
-    isWholeResource && isRewritten ? findMainWriter(rewritten.typical ?? []) : family?.writer;
-  if (writer === undefined) return '';
+  const isRewritten = isMostlyHistory(part) && rewritten.bytes > live.bytes + deleted.bytes;
 
-  const by = `by ${plainText(writer)}`;
-  return isRewritten ? `${writtenBy(live, part)}, rewritten ${by}` : `, written ${by}`;
+  // A resource's examples may all be in the families that its rest lacks.
+  if (!isRewritten || without.length > 0) return '';
+
+  const writer = family ? family.writer : findMainWriter(rewritten.typical ?? []);
+  return writer === undefined ? '' : `, rewritten by ${plainText(writer)}`;
 }
 
 /** Names a part's objects. `before` are the parts that were named already. */
@@ -85,10 +95,12 @@ function describeSubject(part: Part, before: readonly Part[], usage: EtcdUsage):
     // A single object is named by its kind, which takes the resource's full name.
     const place = Math.round(count) === 1 ? group : { ...group, resource: pluralOf(group) };
     if (Math.round(count) === 0) {
-      return `deleted ${place.isOutside ? 'keys below ' : ''}${plainText(place.resource)}`;
+      // A key's history can miss its family, as when an object got its owner later.
+      const start = hasDeleted(part) ? 'deleted' : 'old revisions of';
+      return `${start} ${place.isOutside ? 'keys below ' : ''}${plainText(place.resource)}`;
     }
 
-    const current = objectsText(count, place, isExact, adjective);
+    const current = atLeast(group, usage) + objectsText(count, place, isExact, adjective);
     return hasDeleted(part) ? `${current} and deleted ones` : current;
   };
 
@@ -117,7 +129,10 @@ function describeFamily(family: FamilyTotals | HelmTotals, usage: EtcdUsage): st
     return `${where} ${hasReason ? 'with ' : ''}${plainText(familyName(family))}`;
   }
 
-  const release = usage.families.find((each) => each.kind === 'helm' && each.resource === resource);
+  // Uninstalled releases may have a share of the bytes.
+  const release = usage.families.find(
+    (each) => each.kind === 'helm' && each.resource === resource && each.bytes === family.bytes,
+  );
   if (family.releases === 1 && release) return `${where} of the ${plainText(familyName(release))}`;
 
   // Only the releases with a current revision are counted.

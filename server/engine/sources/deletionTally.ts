@@ -18,8 +18,8 @@ type Holds = Heaviest<Omit<Hold, 'objects'> & { objects: number }>;
 export interface Deletion {
   readonly name?: string | undefined;
   readonly finalizers: readonly string[];
-  /** Only for a Namespace: its true conditions, or `unread` if we lack its status. */
-  readonly conditions?: readonly Pick<Hold, 'name' | 'message'>[] | 'unread' | undefined;
+  /** Only for a Namespace: its true conditions, which are empty if we lack its status. */
+  readonly conditions?: readonly Pick<Hold, 'name' | 'message'>[] | undefined;
   /** It is a Pod that is past its grace period. */
   readonly isOverdue?: boolean;
 }
@@ -62,8 +62,6 @@ export class DeletionTally {
     if (conditions === undefined) return;
 
     this.hasNamespaces = true;
-    if (conditions === 'unread') return;
-
     for (const each of conditions) count(this.conditions, { ...each, example }, weight);
   }
 

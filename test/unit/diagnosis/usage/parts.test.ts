@@ -236,6 +236,47 @@ describe('the parts', () => {
   });
 });
 
+describe('a kind that was read in part', () => {
+  const lacking = (kind: string) => {
+    const gaps = [{ kinds: [kind], groups: [], why: 'failed' as const }];
+    return { ...IN_SHOP, kinds: { searched: 1, clusterScoped: 0, computed: [], gaps } };
+  };
+  const held = many(20, 'pods/shop/web-', 1, '', { deletionTimestamp: '2026-01-01T00:00:00Z' });
+
+  it.each([
+    [lacking('pods'), '20 of the 20 pods that were read are being deleted.'],
+    [{ isDamaged: true }, '20 of the 20 pods that were read are being deleted.'],
+    [lacking('services'), '20 of the 20 pods are being deleted.'],
+  ])('does not pass for the whole where objects are being deleted (%#)', async (options, text) => {
+    expect(await partsOf(held, options)).toContain(text);
+  });
+
+  const release = (name: string) => many(30, `secrets/shop/sh.helm.release.v1.${name}.v`, 50);
+  it.each([
+    ['configmaps', many(30, 'configmaps/shop/day-', 50), 'at least 30 configmaps of'],
+    ['configmaps', loose(3, 'configmaps/shop', 900), 'at least 3 configmaps of'],
+    ['secrets', [...release('gate'), ...release('till')], 'at least 60 secrets of'],
+    [
+      'pods',
+      many(100, 'pods/shop/run-', 1, '', {}, { status: { phase: 'Failed' } }),
+      'At least 100 finished Pods',
+    ],
+  ])('has a lower bound on a card (%#)', async (kind, objects, text) => {
+    const cardOf = async (options: Options) => {
+      const [card] = (await measure(objects, options)).findings;
+      return [card?.title, card?.figures].join();
+    };
+
+    expect(await cardOf(lacking(kind))).toContain(text);
+    expect(await cardOf(lacking('services'))).not.toMatch(/at least/i);
+  });
+
+  it('has no bound before the name of its only object', async () => {
+    const [part] = await partsOf(loose(1, 'pods/shop', 1), lacking('pods'));
+    expect(part).toMatch(/^The Pod shop\/aao takes/);
+  });
+});
+
 describe('the history of a part', () => {
   const web = many(4, 'pods/shop/web-', 1, 'deployer');
   const gone = { isDeleted: true, writer: 'cron' };
@@ -256,12 +297,25 @@ describe('the history of a part', () => {
     [
       web,
       three('pods/shop/web-9', 2, gone),
-      '4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with old revisions, written by cron.',
+      '4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with old revisions; current ones written by deployer; deleted ones written by cron.',
+    ],
+    [
+      web,
+      three('pods/shop/web-9', 2, { isDeleted: true }),
+      '4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with old revisions; current ones written by deployer.',
+    ],
+    [
+      [],
+      [
+        ...three('pods/shop/web-', 2, gone),
+        history('pods/shop/web-7', 4, { ...gone, writer: 'ci' }),
+      ],
+      'Deleted pods in shop named web-* take 100 % of the data (10.0 kB), written by cron (3) and ci (1).',
     ],
     [
       [],
       three('pods/shop/web-', 2, gone),
-      'Deleted pods in shop named web-* take 100 % of the data (6.0 kB), mostly with old revisions, written by cron.',
+      'Deleted pods in shop named web-* take 100 % of the data (6.0 kB), written by cron.',
     ],
     [
       loose(1, 'pods/shop', 1),
@@ -275,6 +329,36 @@ describe('the history of a part', () => {
     ],
   ])('counts, and its writer is who rewrites it (%#)', async (objects, histories, sentence) => {
     expect(await partsOf(objects, { histories })).toEqual([sentence]);
+  });
+
+  it('has estimates of who wrote the deleted objects of a live etcd', async () => {
+    const histories = three('pods/shop/web-', 2, gone);
+    expect((await partsOf([], { histories, isSnapshot: false }))[0]).toContain('by cron (~3)');
+  });
+
+  it("keeps the counted writers of a resource's rest, and names no rewriter for it", async () => {
+    const parts = await partsOf([...web, ...loose(2, 'pods/shop', 1, 'kubectl')], {
+      histories: [history('pods/shop/aao', 14)],
+    });
+    expect(parts[0]).toBe(
+      '2 miscellaneous pods take 80 % of the data (16.0 kB), mostly with old revisions, written by kubectl.',
+    );
+  });
+
+  it('is not called deleted if the objects got their owner later', async () => {
+    const adopted = loose(4, 'pods/shop', 1).map((each) => ({
+      ...each,
+      object: { metadata: ownedBy('atlas') },
+    }));
+    const parts = await partsOf(adopted, { histories: [history('pods/shop/aao', 6)] });
+    expect(parts[0]).toBe('Old revisions of pods take 60 % of the data (6.0 kB).');
+  });
+
+  it("does not give one Helm release another's revisions", async () => {
+    const parts = await partsOf(many(3, 'secrets/shop/sh.helm.release.v1.gate.v', 1), {
+      histories: three('secrets/shop/sh.helm.release.v1.till.v', 0.5, gone),
+    });
+    expect(parts[0]).toMatch(/^3 secrets and deleted ones in shop of 1 Helm release take/);
   });
 
   it('is an estimate on a live etcd', async () => {
