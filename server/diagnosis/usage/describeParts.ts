@@ -32,7 +32,7 @@ export function describeParts(parts: readonly Part[], usage: EtcdUsage): string[
   });
 }
 
-/** Such as `about 22 % of the data (8.8 MB with old revisions)`. */
+/** Such as `about 22 % of the data (8.8 MB with etcd's old revisions)`. */
 function describeShare(part: Part, namesWhole: boolean, usage: EtcdUsage): string {
   const { all, isSnapshot } = usage;
   const isExact = !all.isSampled && (isSnapshot || part.historyBytes === 0);
@@ -40,9 +40,9 @@ function describeShare(part: Part, namesWhole: boolean, usage: EtcdUsage): strin
   const whole = namesWhole ? ` of the ${dataName(usage)}` : '';
   const size = bytesText(Math.round(part.bytes));
   if (!hasCurrent(part)) return `${share}${whole} (${size})`;
-  if (isMostlyHistory(part)) return `${share}${whole} (${size}), mostly with old revisions`;
+  if (isMostlyHistory(part)) return `${share}${whole} (${size}), mostly with etcd's old revisions`;
 
-  return `${share}${whole} (${size}${part.historyBytes > 0 ? ' with old revisions' : ''})`;
+  return `${share}${whole} (${size}${part.historyBytes > 0 ? " with etcd's old revisions" : ''})`;
 }
 
 /** What follows a part's size: its writers, and the state of its objects. Empty if neither is known. */

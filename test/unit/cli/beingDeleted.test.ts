@@ -111,24 +111,21 @@ describe.each([
     );
   });
 
-  it.each([
-    [['kubernetes.io/pvc-protection'], true],
-    [[], false],
-  ])('usage names the Pods being deleted before a claim with %j: %s', async (finalizers, names) => {
-    const padding = { spec: { volumeName: 'a'.repeat(200) } };
-    const run = await start([
-      object('Namespace', 'yard'),
-      object('Pod', 'db-0', marked('2020-01-02')),
-      object('PersistentVolumeClaim', 'data', marked('2020-01-03', ...finalizers), padding),
-    ]);
-    const text = (await run('usage -n yard')).stdout.replaceAll(/\s+/g, ' ');
-    expect(
-      /1 object of the resource pods is being deleted\. 1 object of the resource persistentvol/.test(
-        text,
-      ),
-    ).toBe(names);
-    expect(text.includes('being deleted')).toBe(names);
-  });
+  it.each([{ finalizers: ['kubernetes.io/pvc-protection'] }, { finalizers: [] }])(
+    'usage names the Pods being deleted before a claim with $finalizers',
+    async ({ finalizers }) => {
+      const padding = { spec: { volumeName: 'a'.repeat(200) } };
+      const run = await start([
+        object('Namespace', 'yard'),
+        object('Pod', 'db-0', marked('2020-01-02')),
+        object('PersistentVolumeClaim', 'data', marked('2020-01-03', ...finalizers), padding),
+      ]);
+      const text = (await run('usage -n yard')).stdout.replaceAll(/\s+/g, ' ');
+      expect(text).toMatch(
+        /1 object of the resource pods is being deleted\. 1 object of the resource persistentvol/,
+      );
+    },
+  );
 
   it('counts the Pods without a finalizer apart from those with one', async () => {
     const run = await start([

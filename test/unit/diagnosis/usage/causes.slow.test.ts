@@ -100,7 +100,7 @@ describe('the first sentence', () => {
     times(2000, (i) => write('leases/kube-system/scheduler', 'Lease', { pad: `${i}`.padEnd(400) }));
     const { first, remedies } = await explain();
     expect(first).toMatch(
-      /^The Lease kube-system\/scheduler takes .* mostly with old revisions\.$/,
+      /^The Lease kube-system\/scheduler takes .* mostly with etcd's old revisions\.$/,
     );
     expect(remedies).toEqual([]);
   });

@@ -287,22 +287,22 @@ describe('the history of a part', () => {
     [
       web,
       three('pods/shop/web-', 1),
-      '4 pods in shop named web-* take 100 % of the data (7.0 kB with old revisions), written by deployer.',
+      "4 pods in shop named web-* take 100 % of the data (7.0 kB with etcd's old revisions), written by deployer.",
     ],
     [
       web,
       three('pods/shop/web-', 2),
-      '4 pods in shop named web-* take 100 % of the data (10.0 kB), mostly with old revisions, written by deployer, rewritten by kneader.',
+      "4 pods in shop named web-* take 100 % of the data (10.0 kB), mostly with etcd's old revisions, written by deployer, rewritten by kneader.",
     ],
     [
       web,
       three('pods/shop/web-9', 2, gone),
-      '4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with old revisions; current ones written by deployer; deleted ones written by cron.',
+      "4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with etcd's old revisions; current ones written by deployer; deleted ones written by cron.",
     ],
     [
       web,
       three('pods/shop/web-9', 2, { isDeleted: true }),
-      '4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with old revisions; current ones written by deployer.',
+      "4 pods and deleted ones in shop named web-* take 100 % of the data (10.0 kB), mostly with etcd's old revisions; current ones written by deployer.",
     ],
     [
       [],
@@ -320,12 +320,12 @@ describe('the history of a part', () => {
     [
       loose(1, 'pods/shop', 1),
       [history('pods/shop/aao', 9)],
-      'The Pod shop/aao takes 100 % of the data (10.0 kB), mostly with old revisions, rewritten by kneader.',
+      "The Pod shop/aao takes 100 % of the data (10.0 kB), mostly with etcd's old revisions, rewritten by kneader.",
     ],
     [
       loose(1, 'pods/shop', 1),
       [history('pods/shop/old', 9, gone)],
-      '1 Pod and deleted ones in shop take 100 % of the data (10.0 kB), mostly with old revisions.',
+      "1 Pod and deleted ones in shop take 100 % of the data (10.0 kB), mostly with etcd's old revisions.",
     ],
   ])('counts, and its writer is who rewrites it (%#)', async (objects, histories, sentence) => {
     expect(await partsOf(objects, { histories })).toEqual([sentence]);
@@ -341,7 +341,7 @@ describe('the history of a part', () => {
       histories: [history('pods/shop/aao', 14)],
     });
     expect(parts[0]).toBe(
-      '2 miscellaneous pods take 80 % of the data (16.0 kB), mostly with old revisions, written by kubectl.',
+      "2 miscellaneous pods take 80 % of the data (16.0 kB), mostly with etcd's old revisions, written by kubectl.",
     );
   });
 

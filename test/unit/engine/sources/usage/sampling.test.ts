@@ -6,7 +6,7 @@ import { UsageTotals } from '#engine/sources/usage/cause/totals';
 import { distinctFamilies } from '#engine/sources/usage/cause/summarize';
 import { findDoubts } from '#diagnosis/usage/findDoubts';
 import { fitIntoSpace, measureUsage } from '#engine/sources/usage/measureUsage';
-import { totalOf, type ResourceUsage } from '#protocol/reports/etcdUsage';
+import { familyName, totalOf, type ResourceUsage } from '#protocol/reports/etcdUsage';
 import { chooseBudget } from '#engine/sources/usage/readBudget';
 import { readSizes, type RangeVisitor } from '#engine/sources/usage/readSizes';
 import { PinnedReader } from '#engine/sources/usage/readers';
@@ -140,7 +140,7 @@ describe('usage', () => {
     for (const name of ['first-1', 'first-2', 'first-3']) add(name, 1);
     const families = distinctFamilies(totals);
     // The sample may have missed more of these.
-    expect(families.map((each) => [each.origin.name, totals.isSampled(each)])).toEqual([
+    expect(families.map((each) => [familyName(each.origin), totals.isSampled(each)])).toEqual([
       ['named first-*', true],
     ]);
   });
