@@ -392,8 +392,8 @@ export function originText(one: Measurement): string {
     return 'The API server reads only keys for its size estimates, and so do tools that reach etcd directly.';
   }
 
-  if (verb !== 'list') return '';
-
-  const page = /\blimit:10000\b/.test(text) ? ', which reads pages of 10,000 keys' : '';
-  return `The API server asked, for a client or to fill its watch cache${page}.`;
+  const isLikeCacheFill = verb === 'list' && /\blimit:10000\b/.test(text);
+  return isLikeCacheFill
+    ? 'The API server fills its watch cache with such pages of 10,000 keys.'
+    : '';
 }

@@ -10,6 +10,9 @@ const NAMESPACE = /^"?kind"?: *"?Namespace"?,?$|\bkubernetes\.io\/metadata\.name
 const TABLE_ROW = /^[a-z\d-]+ +Terminating +\d[\dsmhdy]*$/;
 /** The reason of a condition that only the deletion of a Namespace sets. */
 const CONDITION = /\bContentHasNoFinalizers\b/;
+/** The label that repeats a Namespace's name. Only a valid name matches, since it goes into a command. */
+const NAME_LABEL =
+  /^(?:Labels: +)?"?kubernetes\.io\/metadata\.name"?(?:=|: *)"?([a-z\d](?:[a-z\d-]{0,61}[a-z\d])?)"?,?$/;
 
 /** These say more, and lead to the same list. */
 const NAMED_CAUSES = [NAMESPACE_HAS_CONTENT.id, 'namespace-has-finalizers'];
@@ -26,7 +29,10 @@ export function withTerminatingNamespace(
   reasons: FoundReason[],
   lines: readonly string[],
 ): FoundReason[] {
-  if (reasons.some(({ found }) => NAMED_CAUSES.includes(found.reason.id))) return reasons;
+  const name = soleName(lines);
+  if (reasons.some(isNamedCause)) {
+    return reasons.map((each) => (isNamedCause(each) ? withName(each, name) : each));
+  }
 
   const hasNamespace = lines.some((line) => NAMESPACE.test(line));
   const sign = lines.find(
@@ -34,5 +40,18 @@ export function withTerminatingNamespace(
   );
   if (sign === undefined) return reasons;
 
-  return [...reasons, { found: { reason: TERMINATING, name: '' }, lines: [sign] }];
+  return [...reasons, withName({ found: { reason: TERMINATING, name: '' }, lines: [sign] }, name)];
+}
+
+const isNamedCause = ({ found }: FoundReason): boolean => NAMED_CAUSES.includes(found.reason.id);
+
+/** The name of the text's only Namespace, if that is Terminating. */
+function soleName(lines: readonly string[]): string | undefined {
+  const [name, second] = lines.flatMap((line) => NAME_LABEL.exec(line)?.[1] ?? []);
+  return second === undefined && lines.some((line) => PHASE.test(line)) ? name : undefined;
+}
+
+function withName({ found, lines }: FoundReason, name = 'NAMESPACE'): FoundReason {
+  const advice = found.reason.advice.replace('NAMESPACE', name);
+  return { found: { ...found, reason: { ...found.reason, advice } }, lines };
 }

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { runCommand } from '#test/processes/inProcess';
 
 const LIST = '"etcd-list get /registry/ -n NAMESPACE"';
+const LIST_QUAY = '"etcd-list get /registry/ -n quay"';
 const TERMINATING = 'A namespace is Terminating.';
 
 async function explain(input: string): Promise<string> {
@@ -35,8 +36,6 @@ const PODS_REMAIN =
   'Failed to delete all resource types, 1 remaining: unexpected items still remain in namespace: quay for gvr: /v1, Resource=pods';
 
 it.each([
-  ['describe', described('Terminating', ALL_FALSE)],
-  ['describe without conditions', described('Terminating')],
   ['only the conditions', ALL_FALSE],
   ['YAML', yaml('Terminating')],
   ['JSON', json('Terminating')],
@@ -60,7 +59,37 @@ it.each([
 ])('gives one answer if a condition names the cause: %s', async (message, cause) => {
   const text = await explain(described('Terminating', `  Condition  True  ${message}\n`));
   expect(text).toContain(cause);
-  expect(text.split(LIST)).toHaveLength(2);
+  expect(text.split(LIST_QUAY)).toHaveLength(2);
+});
+
+const labeled = (name: string): string =>
+  yaml('Terminating').replace('  name:', `  labels:\n    kubernetes.io/metadata.name: ${name}\n$&`);
+const LABELS = { 'kubernetes.io/metadata.name': 'quay', team: 'a' };
+
+it.each([
+  ['describe', described('Terminating', ALL_FALSE)],
+  ['describe with one label', described('Terminating').replace(/app=crane\s+/, '')],
+  ['YAML', labeled('quay')],
+  [
+    'JSON',
+    JSON.stringify(
+      { kind: 'Namespace', metadata: { labels: LABELS }, status: { phase: 'Terminating' } },
+      null,
+      4,
+    ),
+  ],
+])('puts the name from %s into the command', async (_, input) => {
+  const text = await explain(input);
+  expect(text).toContain(TERMINATING);
+  expect(text).toContain(LIST_QUAY);
+});
+
+it.each([
+  ['an invalid name', labeled('quay;ls')],
+  ['two Namespaces', `${labeled('quay')}---\n${labeled('pier')}`],
+  ['the name of an active Namespace', `${described('Active')}pier   Terminating   3h\n`],
+])('keeps the placeholder for %s', async (_, input) => {
+  expect(await explain(input)).toContain(LIST);
 });
 
 it('finds the Pods in a message, wherever YAML wraps it', async () => {

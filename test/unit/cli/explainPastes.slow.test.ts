@@ -117,9 +117,9 @@ describe('a paste with figures', () => {
 });
 
 describe('the origin of a range', () => {
-  it('is the API server, which gets no advice on its pages', async () => {
+  it('is unknown, so nobody gets advice on its pages', async () => {
     const printed = await explain(JSON.stringify(LARGE, null, 2), '--verbose');
-    expect(printed).toContain('The API server asked, for a client or to fill its watch cache');
+    expect(printed).not.toContain('The API server asked');
     expect(printed).toContain('read 4,100 keys, 52.0 MB');
     expect(printed).not.toMatch(/takes no part|not an API request|Cheaper/);
   });
@@ -136,7 +136,7 @@ describe('the origin of a range', () => {
 
   it("is not assumed for another program's keys", async () => {
     const other = slow('1s', 'key:"/jobs/" range_end:"/jobs0" ', 'range_response_count:9 size:90');
-    expect(await explain(JSON.stringify(other))).not.toContain('The API server asked');
+    expect(await explain(JSON.stringify(other))).not.toContain('The API server reads');
   });
 });
 

@@ -1,12 +1,14 @@
-/** What a culprit's card says about the other programs that suffered. */
+/** What a program's card says about the other programs that suffered. */
+import { sum } from '#common/collections/sum';
 import { counted, thousands } from '#common/text/numbers';
 import type { ClientCause } from '#diagnosis/questions/causes';
 import { outcomeText } from '#diagnosis/questions/wording/describeCause';
-import { groupsOf } from '#diagnosis/questions/traffic/groups';
+import { listText } from '#diagnosis/questions/wording/kindsText';
+import { groupsOf, type NonEmpty } from '#diagnosis/questions/traffic/groups';
 import { flowDuring } from '#diagnosis/questions/demand/links';
 import type { Period, Traffic } from '#diagnosis/questions/model';
-import { datesOf } from '#diagnosis/questions/traffic/periods';
-import { countOf, meanMs, rowsOf } from '#diagnosis/questions/traffic/rows';
+import { datesOf, overlaps, rowsWithin, widened } from '#diagnosis/questions/traffic/periods';
+import { countOf, isFlowControlRejection, meanMs, rowsOf } from '#diagnosis/questions/traffic/rows';
 import type { Affected, Symptom } from '#diagnosis/questions/symptoms/symptoms';
 import { TIME_SLACK_MS } from '#diagnosis/questions/tuning';
 import { episodeClock } from './cardWords';
@@ -44,9 +46,7 @@ function harmText(
     ? `, starting at ${episodeClock(demand.episode, context.times)(dates.since)}`
     : '';
 
-  const victims = groupsOf(affected, ({ traffic }) => traffic.sender)
-    .map((own) => ({ own, count: countOf(rowsOf(own)) }))
-    .sort((a, b) => b.count - a.count);
+  const victims = countBySender(affected);
   const named = victims.slice(0, MAX_NAMED_VICTIMS);
   const namesAll = named.length === victims.length;
   const counts = named.map(({ own, count }, i) => {
@@ -61,6 +61,48 @@ function harmText(
   // A slow server delays everybody, so its busiest clients are no special victims.
   const all = `${counted(countOf(rows), 'request')} from ${victims.length} other clients ${outcome}${start}`;
   return kind === 'slow' ? all : `${all}, including ${counts.join(' and ')}${level}`;
+}
+
+/** The requests of each sender, the sender with the most first. */
+const countBySender = (
+  affected: readonly Affected[],
+): { own: NonEmpty<Affected>; count: number }[] =>
+  groupsOf(affected, ({ traffic }) => traffic.sender)
+    .map((own) => ({ own, count: countOf(rowsOf(own)) }))
+    .sort((a, b) => b.count - a.count);
+
+/** The 429s that other senders got during a throttling, however few, such as `4 from deploy-bot`. */
+export function othersThrottledText(
+  { kind, affected, episode }: Symptom,
+  { diagnosis: { input }, programOf }: FindingContext,
+): string | undefined {
+  if (kind !== 'throttled') return undefined;
+
+  const senders = new Set(affected.map(({ traffic }) => traffic.sender));
+  const period = widened(episode, TIME_SLACK_MS);
+  const others = input.traffic
+    .filter(({ sender }) => !senders.has(sender))
+    .map((traffic) => ({
+      traffic,
+      rows: rowsWithin(traffic.rows, period, input).filter(
+        (row) =>
+          isFlowControlRejection(row) && overlaps({ since: row.first, until: row.last }, episode),
+      ),
+    }))
+    .filter(({ rows }) => rows.length > 0);
+  const victims = countBySender(others);
+  if (victims.length === 0) return undefined;
+
+  const counts = victims
+    .slice(0, MAX_NAMED_VICTIMS)
+    .map(({ own, count }) => `${thousands(count)} from ${programOf(own[0].traffic).name}`);
+  const unnamed = victims.slice(MAX_NAMED_VICTIMS);
+  if (unnamed.length > 0) {
+    const count = thousands(sum(unnamed.map((each) => each.count)));
+    counts.push(`${count} from ${counted(unnamed.length, 'other client')}`);
+  }
+
+  return listText(counts);
 }
 
 /** Names the culprit's priority level, if all of the victims' requests are known to be in it too. */

@@ -21,18 +21,16 @@ export function withRelists(
   const lists = relistsOf(symptom, input);
   if (lists.length === 0) return described;
 
-  const kinds = [
-    ...new Set(lists.map(({ traffic }) => kindsText(context.rowOf(traffic).shape.resource))),
-  ];
-  const objects = kinds.length > MAX_RESOURCES ? `${kinds.length} kinds` : listText(kinds);
+  const objects = listedKindsText(lists, context);
   const firstPages = lists.filter(({ traffic }) => !context.rowOf(traffic).shape.isContinued);
   const count = `${counted(sum(firstPages.map(countRequests)), 'list')} of ${objects}`;
   const listsFigure = `${count} succeeded${bytesText(lists, context)}`;
   const behavior = `${described.behavior}, and sends ${count}`;
-  if (symptom.affected.every((each) => informerOfWatches(each, input))) {
+  const title = refusedWatchText(symptom, context);
+  if (title !== undefined) {
     return {
       ...described,
-      titleParts: [`lacks the permission to watch ${objects}, and keeps listing them`],
+      titleParts: [title],
       figures: [`${counted(symptom.count, 'watch', 'watches')} got 403`, listsFigure],
       behavior,
       advice: ALLOW_WATCH,
@@ -47,6 +45,20 @@ export function withRelists(
     behavior,
     advice: advice(`${described.advice.change} ${ALLOW_WATCH.change}`),
   };
+}
+
+/** What a client does whose only refused requests are watches that it replaces with lists. */
+export function refusedWatchText(symptom: Symptom, context: FindingContext): string | undefined {
+  const { input } = context.diagnosis;
+  const lists = relistsOf(symptom, input);
+  const areAllWatches = symptom.affected.every((each) => informerOfWatches(each, input));
+  if (lists.length === 0 || !areAllWatches) return undefined;
+  return `lacks the permission to watch ${listedKindsText(lists, context)}, and keeps listing them`;
+}
+
+function listedKindsText(lists: readonly Relists[], { rowOf }: FindingContext): string {
+  const kinds = [...new Set(lists.map(({ traffic }) => kindsText(rowOf(traffic).shape.resource)))];
+  return kinds.length > MAX_RESOURCES ? `${kinds.length} kinds` : listText(kinds);
 }
 
 const countRequests = ({ rows, ownCount }: Relists): number => Math.min(countOf(rows), ownCount);

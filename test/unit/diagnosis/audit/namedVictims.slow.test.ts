@@ -1,5 +1,5 @@
 /** What a culprit's card says about the programs that it harms. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { chooseCards } from '#protocol/reports/auditMeasures';
 import { atRest, auditHabits, type Auditing, type Habit } from './traffic';
 
@@ -116,4 +116,67 @@ it('hides the victim and the priority level with --anonymize', async () => {
     /^25 requests from \S+ got 429 in the shared priority level \S+$/,
   );
   expect(JSON.stringify(report)).not.toMatch(/wren|tenants/);
+});
+
+describe('a client that is throttled after a change of flow control', () => {
+  const change: Habit = {
+    program: 'admin',
+    request: 'create /apis/flowcontrol.apiserver.k8s.io/v1/flowschemas',
+    from: 297,
+    to: 298,
+    every: 10,
+  };
+  const textsOf = async (others: Habit[], how?: Auditing) => {
+    const { findings, episodes } = await reportOn([change, victim('hog', 0.5), ...others], how);
+    return { figure: findings[0]?.figures[0], cause: episodes[0]?.cause.split(';')[0] };
+  };
+
+  it('has on its card and in the timeline a client with only a few 429s', async () => {
+    expect(await textsOf([victim('wren', 25)])).toEqual({
+      figure: '200 requests got 429, and so did 4 from wren',
+      cause: 'sent by hog, plus 4 from wren',
+    });
+  });
+
+  it('names two such clients, and counts the rest', async () => {
+    const { figure } = await textsOf([victim('tit', 100), victim('lark', 50), victim('wren', 25)]);
+    expect(figure).toBe(
+      '200 requests got 429, and so did 4 from wren, 2 from lark, and 1 from 1 other client',
+    );
+  });
+
+  it.each([
+    ['is served', victim('wren', 25, { code: 200 })],
+    ['gets another error', victim('wren', 25, { code: 403 })],
+    ['got 429 earlier', { ...victim('wren', 25), from: 100, to: 200 }],
+  ])('names no client that %s', async (_, other) => {
+    expect(await textsOf([other])).toEqual({
+      figure: '200 requests got 429',
+      cause: 'sent by hog',
+    });
+  });
+
+  it('names no client that got 429 in the same long bucket, but later', async () => {
+    const day = { ...victim('tit', 3600, { code: 200 }), to: 86_400 };
+    const later = { ...victim('wren', 25), from: 450, to: 550 };
+    expect((await textsOf([day, later])).figure).toBe('200 requests got 429');
+  });
+
+  it('counts once a client that is throttled as well', async () => {
+    expect(await textsOf([victim('wren', 2)])).toEqual({
+      figure: '250 requests got 429',
+      cause: 'mostly hog',
+    });
+  });
+
+  it('hides that client with --anonymize', async () => {
+    const { figure, cause } = await textsOf([victim('wren', 25)], { anonymize: true });
+    expect(`${figure} ${cause}`).toMatch(/so did 4 from .* plus 4 from /);
+    expect(`${figure} ${cause}`).not.toContain('wren');
+  });
+});
+
+it('adds no 429s to the timeline entry of another error', async () => {
+  const { episodes } = await reportOn([victim('lark', 2, { code: 403 }), victim('wren', 25)]);
+  expect(episodes.map(({ cause }) => cause)).toEqual(['sent by lark']);
 });

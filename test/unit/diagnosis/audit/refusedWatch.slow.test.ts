@@ -65,7 +65,7 @@ describe('one card', () => {
       'watch',
       'list',
     ]);
-    expect(episodes).toHaveLength(1);
+    expect(episodes).toMatchObject([{ cause: findings[0]?.title }]);
     expect(programs[0]?.rows[0]).toMatchObject({ verb: 'list', advice: GRANT });
   });
 
@@ -157,6 +157,30 @@ describe('one card', () => {
     ]);
     expect(card?.figures).toContain('60 lists of Secrets succeeded');
     expect(card?.nextStep).toMatch(/^Check who sends it\. .* grant its account "watch"/);
+  });
+
+  it('is in the timeline, unless other requests are refused too', async () => {
+    const causesOf = async (habits: Habit[]) =>
+      (await reportOn(habits)).episodes.map(({ cause }) => cause);
+    expect(await causesOf([lists({ ms: 5 }), watches({ every: 0.01, to: 200 })])).toContain(
+      'keeper lacks the permission to watch Secrets, and keeps listing them',
+    );
+
+    const write = watches({ request: 'update /api/v1/namespaces/shop/configmaps/a', every: 5 });
+    for (const habits of [[...informer(), write], [watches()]]) {
+      expect(await causesOf(habits)).toEqual(['keeper: its account lacks the permission']);
+    }
+  });
+
+  it('gives each of two such clients its own line in the timeline', async () => {
+    const { episodes } = await reportOn([
+      ...informer(),
+      ...informer({ program: 'miller', more: OTHER }),
+    ]);
+    expect(episodes.map(({ cause }) => cause.split(' lacks')[0]).sort()).toEqual([
+      'keeper',
+      'miller',
+    ]);
   });
 
   it('ranks as its lists would', async () => {

@@ -60,6 +60,20 @@ describe("etcd's lines about one slow request", () => {
     expect(answer(withoutTrace)).toMatch(/^etcd took 2\.5 s to write [^.]*\. A write waits/);
   });
 
+  it('keep the apostrophe in the name of a step', () => {
+    const step = "get key's previous created_revision and leaseID";
+    const lines = WRITE.map((line) =>
+      line.replace("'process raft request' ", `'${step}' {req_type:put; key:/a; req_size:9; }`),
+    );
+    expect(answer(lines)).toContain(`696 ms went into the step "${step}".`);
+  });
+
+  it('do not say who asked', () => {
+    const paged = READ.map((line) => line.replace(String.raw`pods0\" `, '$&limit:10000 '));
+    expect(answer(READ)).not.toMatch(/asked|watch cache/);
+    expect(answer(paged)).toContain('The API server fills its watch cache with such pages');
+  });
+
   it('do not count the read loop as a request', () => {
     expect(answer(CANCELED)).toMatch(/to read Pods in all namespaces, and failed\. Of that time/);
   });
