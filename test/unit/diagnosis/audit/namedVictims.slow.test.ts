@@ -156,7 +156,7 @@ describe('a client that is throttled after a change of flow control', () => {
     });
   });
 
-  it('names no client that got 429 in the same long bucket, but later', async () => {
+  it('names no client that got 429 a little later in a log of a day', async () => {
     const day = { ...victim('tit', 3600, { code: 200 }), to: 86_400 };
     const later = { ...victim('wren', 25), from: 450, to: 550 };
     expect((await textsOf([day, later])).figure).toBe('200 requests got 429');
