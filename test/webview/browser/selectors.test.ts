@@ -306,6 +306,16 @@ describe.skipIf(noBrowser)('a selector input', () => {
     expect(await warning().count()).toBe(0);
   });
 
+  it('closes the suggestions for a pasted command, whose note they would cover', async () => {
+    const { labels, keyboard, host } = await open();
+    host.handlers.pastedRequest = () => Promise.resolve({ query: defaultQuery });
+    await labels.fill('kubectl get pods');
+    for (const key of ['Control+A', 'Control+X']) await keyboard.press(key);
+    await expect.poll(() => labels.getAttribute('aria-expanded')).toBe('true');
+    await keyboard.press('Control+V');
+    await expect.poll(() => labels.getAttribute('aria-expanded')).toBe('false');
+  });
+
   it('accepts a pasted -l flag, and keeps the rest of the query', async () => {
     const { labels, keyboard, host } = await open();
     host.handlers.pastedRequest = ({ text }) => {

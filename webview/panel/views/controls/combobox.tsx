@@ -230,6 +230,8 @@ export function Combobox(props: ComboboxProps): VNode {
           }}
           onFocus={() => props.onUse?.(true)}
           onBlur={close}
+          // A pasted command leaves the text as it is, and its note appears below the input.
+          onPaste={close}
           onKeyDown={onKeyDown}
         />
         {remark}
