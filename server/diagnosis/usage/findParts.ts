@@ -88,6 +88,8 @@ function restOf(group: GroupTotals, without: readonly FamilyTotals[]): Part {
   const left = (figure: (totals: KeyTotals) => number | undefined): number =>
     (figure(group) ?? 0) - sum(without.map((family) => figure(family) ?? 0));
   const sums = without.map(({ live }) => live);
+  const { largest } = group.live;
+  const hasLargest = sums.every((each) => each.largest?.key !== largest?.key);
   return {
     group,
     without,
@@ -99,6 +101,7 @@ function restOf(group: GroupTotals, without: readonly FamilyTotals[]): Part {
       objects: left(({ live }) => live.objects),
       examples: left(({ live }) => live.examples),
       bytes: left(({ live }) => live.bytes),
+      ...(largest && hasLargest && { largest }),
       writers: writersWithout(group.live, sums),
     },
     life: {

@@ -125,6 +125,14 @@ describe('the parts', () => {
     ]);
   });
 
+  it.each([
+    [30, 'The Pod shop/aao takes'],
+    [2, '1 other Pod takes'],
+  ])('name a rest of one object of %i kB only if it is the largest', async (kB, start) => {
+    const parts = await partsOf([...many(5, 'pods/shop/web-', 3), ...loose(1, 'pods/shop', kB)]);
+    expect(parts).toContainEqual(expect.stringMatching(`^${start}`));
+  });
+
   it('do not call the rest "other" before its group', async () => {
     const parts = await partsOf([
       ...many(10, 'pods/shop/web-', 1, 'deployer'),
@@ -190,7 +198,7 @@ describe('the parts', () => {
       'The Secret shop/aao takes',
       '10 pods, mostly in shop, take',
       '4 deployments in shop named day-* take',
-      '1 other Deployment takes',
+      'The Deployment shop/aao takes',
     ]);
   });
 
