@@ -66,7 +66,9 @@ export async function openWalkthrough(
 
 /** Presses a button in a step of the open walkthrough. */
 export async function pressInStep(code: Workbench, title: string, button: string): Promise<void> {
-  const step = code.page.locator('.getting-started-step', { hasText: title });
+  const step = code.page.locator('.getting-started-step', {
+    has: code.page.locator('.step-title', { hasText: title }),
+  });
   await step.locator('.step-title').click();
   await step.getByRole('button', { name: button }).click();
 }
