@@ -308,12 +308,14 @@ describe.skipIf(noBrowser)('a selector input', () => {
 
   it('closes the suggestions for a pasted command, whose note they would cover', async () => {
     const { labels, keyboard, host } = await open();
-    host.handlers.pastedRequest = () => Promise.resolve({ query: defaultQuery });
-    await labels.fill('kubectl get pods');
+    host.handlers.pastedRequest = () =>
+      Promise.resolve({ query: { ...defaultQuery, labelSelector: 'app=' } });
+    await labels.fill('kubectl get pods -l app=');
     for (const key of ['Control+A', 'Control+X']) await keyboard.press(key);
-    await expect.poll(() => labels.getAttribute('aria-expanded')).toBe('true');
+    await keyboard.type('app=');
+    await option(/^cart/).waitFor();
     await keyboard.press('Control+V');
-    await expect.poll(() => labels.getAttribute('aria-expanded')).toBe('false');
+    await option(/^cart/).waitFor({ state: 'hidden' });
   });
 
   it('accepts a pasted -l flag, and keeps the rest of the query', async () => {
