@@ -11,7 +11,7 @@ const BOTH = ['MCP', 'JSON'] as const;
 
 export const DROPPED_FACTS: readonly DroppedFact[] = [
   {
-    text: /^\d+ more (?:rows?|notes?|cheaper ways?)\b|^--verbose shows the evidence|^note: add -o kubectl/,
+    text: /^\d+ more (?:rows?|notes?|cheaper ways?)\b|^--verbose (?:shows the evidence|also lists)|^note: add -o kubectl/,
     from: BOTH,
     why: 'It says how to see more on a screen. JSON has it all, and MCP counts the rows that it cuts.',
   },
