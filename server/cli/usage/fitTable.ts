@@ -14,7 +14,7 @@ export function fitTable(table: Table, lineWidth: number): Table {
   const { columns, rows } = table;
   const widths = columnWidths([columns.map(({ header }) => header), ...textsOf(rows, 0)]);
   const widthWith = (maxText: number): number => {
-    const cut = widths.map((width, i) => (columns[i]?.isNumber ? width : Math.min(width, maxText)));
+    const cut = widths.map((width) => Math.min(width, maxText));
     return sum(cut) + COLUMN_GAP * (cut.length - 1);
   };
 

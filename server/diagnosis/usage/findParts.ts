@@ -83,8 +83,6 @@ function shareObjects(a: FamilyTotals, b: FamilyTotals, { families }: EtcdUsage)
 
 /** What is left of a resource without these families. */
 function restOf(group: GroupTotals, without: readonly FamilyTotals[]): Part {
-  if (without.length === 0) return { ...group, group, without };
-
   const left = (figure: (totals: KeyTotals) => number | undefined): number =>
     (figure(group) ?? 0) - sum(without.map((family) => figure(family) ?? 0));
   const sums = without.map(({ live }) => live);

@@ -7,6 +7,7 @@ import { anonymizeReading } from '#diagnosis/overview/anonymizeReading';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { measureObject } from '#engine/sources/history/bulkField';
+import { addStoredHistory } from '#engine/sources/usage/cause/historyReader';
 import { summarizeUsage } from '#engine/sources/usage/cause/summarize';
 import { UsageTotals, type KeyHistory } from '#engine/sources/usage/cause/totals';
 import type { EtcdUsage } from '#protocol/reports/etcdUsage';
@@ -184,6 +185,17 @@ describe('the parts', () => {
     expect(await partsOf(many(5, 'events/kiln/e.', 1, 'watch', {}, body))).toEqual([
       `5 events in kiln ${name} take 100 % of the data (5.0 kB), written by watch; mostly about Node n1.`,
     ]);
+  });
+
+  it('group Events by their names if they have neither a reason nor a reporter', async () => {
+    expect(await partsOf(many(5, 'events/kiln/oven.', 1))).toEqual([
+      '5 events in kiln named oven.* take 100 % of the data (5.0 kB).',
+    ]);
+  });
+
+  it('count a single object by its kind, also in an API group', async () => {
+    const objects = [...many(5, 'deployments/shop/web-', 3), ...loose(1, 'deployments/shop', 2)];
+    expect((await partsOf(objects))[1]).toMatch(/^1 other Deployment takes/);
   });
 
   it('name a single object, and the namespace of most of a resource', async () => {
@@ -369,6 +381,47 @@ describe('the history of a part', () => {
     expect(parts[0]).toMatch(/^3 secrets and deleted ones in shop of 1 Helm release take/);
   });
 
+  it('has no count of Helm releases if all are uninstalled', async () => {
+    const histories = three('secrets/shop/sh.helm.release.v1.till.v', 1, gone);
+    expect((await partsOf(web, { histories }))[1]).toMatch(
+      /^Deleted secrets in shop of Helm releases take/,
+    );
+  });
+
+  it('names deleted keys outside of the root by their whole prefix', async () => {
+    const histories = [history('', 3, { key: 'acme.example/lock', isDeleted: true })];
+    expect((await partsOf(web, { histories }))[1]).toMatch(
+      /^Deleted keys below acme\.example\/ take/,
+    );
+  });
+
+  it("has the writer of a snapshot's deleted objects from their old revisions", async () => {
+    const value = () => utf8(JSON.stringify(web[0]?.object));
+    const old = { revision: 2, bytes: 1000, isDeletion: false, isDeleted: true, value };
+    const histories = await addStoredHistory({
+      visitOld: (visit) => {
+        for (const { path } of web) visit({ ...old, key: `/registry/${path}` });
+        return Promise.resolve();
+      },
+      totals: new UsageTotals('/registry'),
+      includes: () => true,
+      top: web.length,
+    });
+    expect(await partsOf([], { histories })).toEqual([
+      'Deleted pods in shop named web-* take 100 % of the data (4.0 kB), written by deployer.',
+    ]);
+  });
+
+  it.each([
+    [1, 'deployer'],
+    [2, 'kneader'],
+  ])('of 3 × %i kB beside 4 kB puts %s in the table of related objects', async (kB, writer) => {
+    const { usage } = await measure(web, { histories: three('pods/shop/web-', kB) });
+    const { tables } = etcdReport(usage, { top: 3 });
+    const related = tables.find(({ title }) => title === 'Related objects');
+    expect(related?.rows[0]?.cells.at(-1)?.text).toBe(writer);
+  });
+
   it('is an estimate on a live etcd', async () => {
     const objects = [...web, ...loose(4, 'secrets/shop', 1)];
     const parts = await partsOf(objects, {
@@ -397,6 +450,18 @@ describe('a card', () => {
       [...many(90, 'configmaps/shop/day-', 60), ...loose(20, 'configmaps/shop', 50)],
       {},
       ['20 miscellaneous configmaps'],
+    ],
+    [
+      'one of two groups',
+      [...many(90, 'configmaps/shop/day-', 60), ...many(20, 'configmaps/shop/memo-', 50)],
+      {},
+      ['20 configmaps in shop named memo-*'],
+    ],
+    [
+      'a group of another resource',
+      [...many(90, 'configmaps/shop/day-', 60), ...loose(20, 'secrets/shop', 50)],
+      {},
+      ['20 secrets in shop'],
     ],
     [
       'a Helm release',
@@ -472,6 +537,18 @@ describe('a card', () => {
       status: { phase: 'Pending' },
     });
     expect((await measure(stuck)).findings[0]?.facts).toContain('90 of these 90 pods are Pending.');
+
+    const one = [...stuck.slice(0, 1), ...many(89, 'pods/shop/tick-1', 60, '', ownedBy('hourly'))];
+    expect((await measure(one)).findings[0]?.facts).toContain('1 of these 90 pods is Pending.');
+  });
+
+  it('does not say that deleted objects are rewritten', async () => {
+    const histories = many(30, 'configmaps/shop/day-', 0).map(({ path }) =>
+      history(path, 200, { isDeleted: true }),
+    );
+    expect((await measure([], { histories })).findings[0]?.figures).toContainEqual(
+      expect.stringMatching(/^such as day-\d+, written by kneader$/),
+    );
   });
 });
 
@@ -542,6 +619,21 @@ describe('the writers of a part', () => {
   });
 });
 
+it.each([
+  [{}, true],
+  [IN_SHOP, false],
+  [{ cut: { limit: 5000, after: '/registry/z/', keys: 9 } }, false],
+])(
+  'checks a sample against the space in use only if it is of all keys: %j',
+  (options, isChecked) => {
+    const sample = { ...resourceUsage('pods', 1e6, ['shop']), marginBytes: 1000 };
+    const file = { sizeBytes: 4e6, inUseBytes: 4e6, quotaBytes: undefined, oldBytes: undefined };
+    const usage = etcdUsage([sample], { databases: [{ endpoint: 'a', ...file }], ...options });
+    const { notes } = etcdReport(usage, { top: undefined });
+    expect(notes.join().includes('in use is unexplained')).toBe(isChecked);
+  },
+);
+
 describe('one screen', () => {
   const small = many(12, 'configmaps/shop/day-', 1);
   const rewritten = small.map(({ path }) => history(path, 0.1));
@@ -586,6 +678,39 @@ describe('one screen', () => {
       expect(JSON.stringify(usageDocument(usage))).not.toContain('--verbose');
     },
   );
+
+  it('has fewer resources below several cards', async () => {
+    const others = ['pods', 'secrets', 'services', 'endpoints'].flatMap((resource) =>
+      loose(1, `${resource}/shop`, 1),
+    );
+    const countsOf = async (histories: KeyHistory[]) => {
+      const { findings, report } = await measure([...small, ...others], { histories });
+      return { cards: findings.length, resources: report.tables[0]?.rows.length };
+    };
+
+    expect(await countsOf(hot)).toEqual({ cards: 1, resources: 5 });
+    const secret = history('secrets/shop/aao', 9000, { oldWrites: 50 });
+    expect(await countsOf([...hot, secret])).toEqual({ cards: 2, resources: 3 });
+  });
+
+  it('lists small namespaces only for a single resource', async () => {
+    const spread = Array.from({ length: 25 }, (_, i) => loose(1, `pods/team-${i}`, 1)).flat();
+    const namespacesOf = async (isNarrowed: boolean) => {
+      const { usage } = await measure(spread, { isNarrowed });
+      return etcdReport(usage, { top: 5 }).tables[0]?.rows[0]?.children ?? [];
+    };
+
+    expect(await namespacesOf(true)).toHaveLength(5);
+    expect(await namespacesOf(false)).toEqual([]);
+  });
+
+  it.each([
+    [{}, 3],
+    [IN_SHOP, 10],
+  ])('of a page on %j opens with %i large objects', async (options, firstRows) => {
+    const { usage } = await measure(many(12, 'configmaps/shop/day-', 100), options);
+    expect(etcdReport(usage, { top: 'page' }).tables.at(-1)).toMatchObject({ firstRows });
+  });
 
   it('keeps each row on one line at 110 columns, and whole names where they fit', async () => {
     const group = 'releases.platform.infrastructure.acme.example';
