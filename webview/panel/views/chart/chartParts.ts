@@ -60,13 +60,13 @@ interface LaneOfBars {
 /** The lane of the plan that the bars belong to. */
 function laneOfBars(run: Run): LaneOfBars {
   const plan = planOfRun(run);
-  const hasTwoLanes = plan?.yours !== undefined && plan.uncached !== undefined;
+  const hasTwoLanes = plan.yours !== undefined && plan.uncached !== undefined;
   const height = hasTwoLanes ? LOW_BARS_HEIGHT : BARS_HEIGHT;
   if (!run.served) return { name: hasTwoLanes ? 'This run' : '', hasRun: true, height };
 
   // During Next page, the bars are still those of the earlier pages.
   const { etcdCost } = run;
-  const hasRun = !etcdCost || servedByOf((etcdCost.plan ?? plan)?.yours?.lane) === 'etcd';
+  const hasRun = !etcdCost || servedByOf((etcdCost.plan ?? plan).yours?.lane) === 'etcd';
   return { name: hasRun ? '' : 'Without a cache', hasRun, height };
 }
 
