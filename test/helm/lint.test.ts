@@ -463,7 +463,7 @@ describeHelm('lint --helm', (helm) => {
     const outer = '{{ define "outer" }}{{ include "svc" . }}{{ end }}';
     const files = { ...CALLED, 'templates/_outer.tpl': outer, 'templates/off.yaml': text };
     const { found, hidden, stderr } = await lint(files);
-    expect(stderr).toContain('--verbose lists the rest');
+    expect(stderr).toContain('1 more in a Helm chart was not checked; --verbose says why');
     expect([found, hidden.selectors]).toEqual([[`off.yaml:${line} not-checked`], 1]);
   });
 
